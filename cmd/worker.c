@@ -23,6 +23,7 @@
 #include "tool/cmdline.h"
 #include "tool/tool.h"
 #include "worker/binding.h"
+#include "worker/forwarding.h"
 #include "worker/input_options.h"
 #include "worker/notify.h"
 #include "worker/outcome/content.h"
@@ -34,7 +35,7 @@
 
 static struct opt_list queues;
 static int64_t jobs = 1, prefetch, grace = 30000, max_jobs, notify_fd = -1;
-static bool pass_url, reply;
+static bool pass_url, reply, until_eof;
 static int chat;
 static struct rmq_config config;
 
@@ -54,6 +55,7 @@ static const struct opt options[] = {
 	    .min = 1, .max = INT64_MAX },
 	{ 0, "until-done", NULL, opt_flag, &limit_options.until_done, "stop when no job is left, retries included",
 	    .common = true },
+	{ 0, "until-eof", NULL, opt_flag, &until_eof, "like --until-done, but not before standard input has ended" },
 	{ 0, "concurrency|parallel", .ours = "use --jobs" },
 	{ 0, "max-time", "SECS", opt_seconds, &limit_options.timeout, .ours = "--timeout" },
 	{ 0, "grace", "SECS", opt_seconds, &grace,
@@ -114,8 +116,21 @@ take_options(struct worker *w, char **command)
 	w->chats = w->command == NULL && (chat == CHAT_ALWAYS || (chat == CHAT_AUTO && isatty(STDOUT_FILENO)));
 	w->resident = work_input_options.resident;
 	w->replies_to = reply;
+	w->until_eof = w->input_open = until_eof;
+	limit_options.until_done |= until_eof;
 	w->finish.mode = limit_options.until_done ? FINISH_WHEN_DONE :
 	    limit_options.until_empty ? FINISH_WHEN_EMPTY : FINISH_NEVER;
+}
+
+static void
+check_options(void)
+{
+	declare_check();
+	if (content_is_given() && !reply && !forwarding_is_on())
+		tool_usage("-C, -E and -H describe replies or forwarded messages, so they need --reply or --forward");
+	if (until_eof && isatty(STDIN_FILENO))
+		tool_usage("--until-eof waits for the end of a pipe, but standard input is a terminal; "
+		    "use --until-done");
 }
 
 int
@@ -142,14 +157,13 @@ main(int argc, char *argv[])
 		    "AMQP_URL; unset AMQP_URL if that is what you want");
 	if (config.retry_limit == 0)
 		config.retry_limit = -1;
-	declare_check();
-	if (content_is_given() && !reply)
-		tool_usage("-C, -E and -H describe replies, so they need --reply");
+	check_options();
 	worker_check_input(argv);
 	turns_begin(&w, &prefetch);
 	notify_open((int)notify_fd);
 	causes_observe(notify_status);
 	w.tap = binding_choose(&config, &queues);
+	forwarding_configure(&w);
 	admission_init(&w.admission, &(struct admission_config){ .queues = w.nqueues, .slots = w.jobs,
 	    .load = turns_load(w.jobs), .prefetch = (size_t)prefetch, .ordered = turns_in_order(),
 	    .resident = w.resident, .counters = &w.counters });

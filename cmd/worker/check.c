@@ -30,7 +30,6 @@ conclude(struct worker *w, int status, const char *how)
 	if (status != 0)
 		outcome_note_error(&w->outcomes, text, rmq_bytes(""));
 	health_check_ended(h, status == 0, rmq_now());
-	admission_set_unhealthy(&w->admission, status != 0);
 	runner_suspend(w->runner, status != 0);
 }
 

@@ -14,8 +14,10 @@
 #include "worker/backlog.h"
 #include "worker/check.h"
 #include "worker/dispatch.h"
+#include "worker/forwarding.h"
 #include "worker/log.h"
 #include "worker/notify.h"
+#include "worker/outcome/forward.h"
 #include "worker/outcome/reply.h"
 #include "worker/outcome/transfer.h"
 #include "worker/report.h"
@@ -28,7 +30,7 @@
 #include "worker/wait.h"
 
 enum {
-	OWN_SESSIONS = 5,	/* connections for consuming, replies, requeued copies, counting peers, and the fleet */
+	OWN_SESSIONS = 6,	/* for consuming, replies, forwarding, requeued copies, counting peers, and the fleet */
 	MAX_DECLINED = 128,	/* unwanted deliveries that may pile up before they are requeued */
 	MIN_FINISHED = 256	/* the least room for finished messages that await their redelivery */
 };
@@ -44,7 +46,7 @@ invalidate_tags(struct worker *w)
 
 /*
  * After a consumer timeout, the broker does not say which delivery exceeded it, and it checks only periodically.  So
- * the jobs that have run longest are blamed.
+ * the jobs that have run longest are blamed, unless the target of --forward may have held the messages up.
  */
 static void
 blame_oldest(struct worker *w)
@@ -52,12 +54,14 @@ blame_oldest(struct worker *w)
 	int64_t now = rmq_now(), until = 0;
 	const struct task *t;
 
+	if (forward_holds_jobs(&w->outcomes))
+		return;
 	SCHEDULE_FOREACH(t, &w->schedule) {
 		if (!t->owned || t->attempt == 0 || (admission_suspended(&w->admission) && t->state != TASK_RUNNING))
 			continue;
 		if (until == 0)
 			until = t->started + (now - t->started) / 10;
-		if (t->started <= until)
+		if (t->started <= until && t->state != TASK_FORWARDING)
 			policy_note(&w->outcomes.policy, t->message)->overdue++;
 	}
 }
@@ -111,6 +115,7 @@ on_ready(struct worker *w, const struct rmq_event *e)
 	}
 	queues_ready(w, first);
 	if (first) {
+		downstream_open(&w->outcomes.target, w->config);
 		report_start(w);
 		results_chat(w, " [*] Waiting for messages. To exit press CTRL+C\n");
 	}
@@ -191,6 +196,15 @@ read_events(struct worker *w)
 			stop_signal(w, sig);
 }
 
+/* A worker whose target has stalled leaves its messages to others, just like one whose health check fails. */
+static void
+update_health(struct worker *w)
+{
+	const struct outcomes *o = &w->outcomes;
+
+	admission_set_unhealthy(&w->admission, o->health.state == HEALTH_FAILING || o->target.stalled);
+}
+
 /*
  * Runs one iteration of the main loop, and returns false after the last.  Broker events are read before job results, so
  * that no tag of a lost channel is acknowledged.  subscriber_run() follows everything that can request a stop, so that
@@ -207,7 +221,11 @@ take_turn(struct worker *w)
 	QUEUES_FOREACH(q, w)
 		probe_run(&q->copies.probe);
 	check_run(w, now);
+	forward_collect(&w->outcomes, now);
+	update_health(w);
 	dispatch_run(w, now);
+	forwarding_run(w, now);
+	update_health(w);
 	QUEUES_FOREACH(q, w) {
 		if (copies_provide(&q->copies, w->mq))
 			queues_look(w, NULL);
@@ -287,6 +305,7 @@ close_worker(struct worker *w)
 	runner_close(w->runner);
 	schedule_close(&w->schedule);
 	outbox_free(w->outcomes.replies);
+	downstream_free(&w->outcomes.target);
 	unsettled_free(w->unsettled);
 	rmq_free(w->peers_mq);
 	rmq_free(w->mq);

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-/* --tag, --tagstring, --collect, --joblog, --joblog-format, and the properties of replies. */
+/* --tag, --tagstring, --collect, the job log, --forward, and the properties of published outputs. */
+#include "message/name.h"
+#include "worker/forwarding.h"
 #include "worker/outcome/content.h"
 #include "worker/results.h"
 
@@ -26,11 +28,15 @@ const struct opt opt_work_output[] = {
 	{ 0, "joblog", "FILE", opt_string, &work_output_options.joblog, "append a line for each attempt to FILE" },
 	{ 0, "joblog-format", "FORMAT", opt_choice, &work_output_options.joblog_format,
 	    "format of the job log (default: parallel)", .choices = formats },
+	{ 0, "forward", "QUEUE", name_set, &forwarding_options.whole,
+	    "publish each successful command's output to QUEUE, before the job is acknowledged" },
+	{ 0, "forward-lines", "QUEUE", name_set, &forwarding_options.lines,
+	    "like --forward, with a message for each non-empty line" },
 	{ 'C', "content-type", "TYPE", opt_string, &content_options.type,
-	    "with --reply: media type of replies, such as application/json", .max = 255 },
+	    "with --reply or --forward: media type of the output, such as application/json", .max = 255 },
 	{ 'E', "content-encoding", "CODING", opt_string, &content_options.encoding,
-	    "with --reply: encoding of replies, such as utf-8", .max = 255 },
+	    "with --reply or --forward: encoding of the output, such as utf-8", .max = 255 },
 	{ 'H', "header", "NAME=VALUE", content_add_header, NULL,
-	    "with --reply: add a header to replies; a string, or NAME:TYPE=VALUE", .many = true },
+	    "with --reply or --forward: add a header; a string, or NAME:TYPE=VALUE", .many = true },
 	{ 0 }
 };

@@ -158,7 +158,7 @@ declare_named(struct worker *w)
 	bool drains = w->finish.mode != FINISH_NEVER;
 	const struct worker_queue *q;
 
-	if (drains)
+	if (drains && !w->until_eof)	/* the stages of a pipeline start in any order */
 		automatic = declare_is_given() ? RMQ_FIND_OR_MAKE : RMQ_FIND;
 	QUEUES_FOREACH(q, w) {
 		enum rmq_declare how = declare_how(q->name, automatic);

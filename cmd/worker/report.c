@@ -27,8 +27,10 @@ report_failing(const struct worker *w)
 {
 	const struct worker_queue *q;
 
-	if (w->admission.unhealthy)
+	if (w->outcomes.health.state == HEALTH_FAILING)
 		return "the health check fails";
+	if (w->outcomes.target.stalled)
+		return "the target of --forward takes no messages";
 	QUEUES_FOREACH(q, w)
 		if (q->stall.text != NULL)
 			return q->stall.text;
@@ -65,6 +67,9 @@ report_jobs(const struct worker *w, int64_t now)
 	    w->counters.started, plural((uint64_t)w->counters.started), (double)(now - limits_started_at()) / 1000,
 	    w->counters.succeeded, w->admission.paused ? "; paused" : "",
 	    w->outcomes.breaker.open ? "; one at a time after repeated failures" : "");
+	if (w->outcomes.target.config.queue != NULL)
+		tool_warn("%zu forwarding to queue '%s'", schedule_count(&w->schedule, TASK_FORWARDING),
+		    w->outcomes.target.config.queue);
 	QUEUES_FOREACH(q, w)
 		if (q->stall.text != NULL)
 			tool_warn("stalled: %s", q->stall.text);

@@ -77,7 +77,7 @@ open_file(struct worker *w, struct task *t, const char *tag, int *fd)
 static bool
 open_output(struct worker *w, struct task *t, const char *tag, int *fd)
 {
-	if (t->reply != NULL || w->output == OUTPUT_PIECE)
+	if (task_publishes_output(t) || w->output == OUTPUT_PIECE)
 		return open_file(w, t, tag, fd);
 	if (w->output == OUTPUT_OURS)
 		return true;
@@ -97,7 +97,7 @@ results_open(struct worker *w, struct task *t, struct runner_request *request)
 		return false;
 	if ((tag = tag_of(w, request, &w->err)) == NULL && shows)
 		tag = "";
-	request->reply_file = t->output.file;
+	request->output_file = t->output.file;
 	return !errors || (t->errors = pipe_open(&w->pipes, &w->err, tag, &request->errors)) != NULL;
 }
 
@@ -179,8 +179,8 @@ is_written(const struct worker *w, const struct task *t)
 }
 
 /* A terminal that has hung up polls alike, but raises no SIGPIPE. */
-static bool
-has_no_reader(int fd)
+bool
+results_has_no_reader(int fd)
 {
 	struct pollfd p = { .fd = fd, .events = POLLOUT };
 	struct stat st;
@@ -189,12 +189,22 @@ has_no_reader(int fd)
 	    (S_ISFIFO(st.st_mode) || S_ISSOCK(st.st_mode));
 }
 
+/* Returns "output" or "error" if the job has inherited that stream of the worker, and its reader has exited. */
+static const char *
+find_unread_stream(const struct worker *w, const struct task *t)
+{
+	if (!task_publishes_output(t) && results_has_no_reader(STDOUT_FILENO))
+		return "output";
+	if (t->errors == NULL && !w->resident && results_has_no_reader(STDERR_FILENO))
+		return "error";
+	return NULL;
+}
+
 /* For a job that has failed.  A shell reports its child's SIGPIPE as 141; other programs catch it and fail. */
 static void
 check_inherited_output(struct worker *w, struct task *t)
 {
-	const char *stream = t->reply == NULL && has_no_reader(STDOUT_FILENO) ? "output" :
-	    t->errors == NULL && !w->resident && has_no_reader(STDERR_FILENO) ? "error" : NULL;
+	const char *stream = find_unread_stream(w, t);
 
 	if (stream != NULL && t->result.code == (t->result.kind == RESULT_SIGNALED ? SIGPIPE : 128 + SIGPIPE)) {
 		if (!w->warned_output)
@@ -225,7 +235,7 @@ results_ended(struct worker *w, struct task *t)
 		(void)pipe_drained(t->errors);
 		output_io(&w->err, 0);
 	}
-	if (t->reply != NULL || w->output == OUTPUT_OURS)
+	if (task_publishes_output(t) || w->output == OUTPUT_OURS)
 		return true;
 	if (w->output == OUTPUT_LINES)
 		add_rest_of_lines(w, t);
@@ -239,7 +249,9 @@ results_lost(const struct worker *w, const struct task *t)
 {
 	if (t->output.lost)
 		return true;
-	return w->writes && t->reply == NULL && w->out.error != 0 && task_output_size(t) > 0 && !is_written(w, t);
+	if (!w->writes || task_publishes_output(t))
+		return false;
+	return w->out.error != 0 && task_output_size(t) > 0 && !is_written(w, t);
 }
 
 /* Commands that write more get SIGPIPE, as if they had ours. */

@@ -10,11 +10,10 @@
  * whose command has ended is TASK_WRITING until then.  If our standard output
  * cannot be written, the message goes back and the worker ends.
  *
- * The body of a reply is a file, whatever the options say.  When the command
- * has ended, and until its task is removed or run again, `output.file' has all that it
- * wrote to its standard output: read it with pread(2) or mmap(2); its size is
- * fstat(2)'s.  The file has no name and is closed with the task, or sooner by
- * task_release_output().
+ * An output that is published, as a reply or by --forward, is a file whatever
+ * the options say.  When the command has ended, `output.file' has all that it
+ * wrote to its standard output; see worker/job/output_file.h.  The file is
+ * closed with the task, or sooner by task_release_output().
  */
 #ifndef WORK_OUTPUT_H
 #define WORK_OUTPUT_H
@@ -53,6 +52,7 @@ bool	results_lost(const struct worker *, const struct task *);	/* it will never 
 
 /* For the loop: writes what can be written, and then those whose output is there, one after the other. */
 void	results_settle(struct worker *);
+bool	results_has_no_reader(int fd);		/* true for a pipe or socket whose reader has exited */
 void	results_check_deleted(struct worker *w);	/* standard output; warns once */
 struct task *results_written(const struct worker *);	/* to be settled; NULL: none */
 void	results_chat(struct worker *, const char *line);

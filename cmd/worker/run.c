@@ -176,6 +176,7 @@ launch(struct worker *w, struct task *t, struct runner_request request)
 	request.argument = t->argument;
 	request.bad_parameter = t->bad_parameter != NULL;
 	request.wants_reply = t->reply != NULL;
+	request.publishes_output = task_publishes_output(t);
 	forget_last_attempt(t);
 	if (log_begin(t, &request) && results_open(w, t, &request)) {
 		error = runner_start(w->runner, &request);
@@ -299,7 +300,7 @@ run(struct worker *w, struct task *t, const struct rmq_delivery *d)
 		tool_fail(EX_OSERR, "cannot run %s: out of memory", w->command[0]);
 	if (!run_look(w, t, d, &properties))
 		return;
-	if (!w->replies_to && properties.reply_to.len > 0)
+	if (!w->replies_to && !t->forwards && properties.reply_to.len > 0)
 		warn_of_reply_address(t);
 	if (w->replies_to && t->reply == NULL && properties.reply_to.len > 0 &&
 	    (t->reply = reply_new(&properties)) == NULL)

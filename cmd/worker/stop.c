@@ -5,13 +5,16 @@
 #include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "connect/causes.h"
 #include "loop/limits.h"
 #include "loop/loop.h"
 #include "tool/plural.h"
 #include "tool/tool.h"
+#include "worker/forwarding.h"
 #include "worker/notify.h"
+#include "worker/outcome/forward.h"
 #include "worker/outcome/held.h"
 #include "worker/outcome/transfer.h"
 #include "worker/report.h"
@@ -39,14 +42,22 @@ static int64_t
 time_limit(const struct worker *w)
 {
 	int64_t when = limits_deadline();
+	bool check_fails = w->outcomes.health.state == HEALTH_FAILING;
 
 	if (limit_options.idle_timeout >= 0 && subscriber_is_idle(w))
 		when = loop_earlier(when,
 		    link_idle_since(w->mq, w->counters.active_at) +
 		    MAX(limit_options.idle_timeout, queues_returning(w) ? RETURN_MS : 0));
-	if (limit_options.idle_timeout >= 0 && w->admission.unhealthy && schedule_at_work(&w->schedule) == 0)
+	if (limit_options.idle_timeout >= 0 && check_fails && schedule_at_work(&w->schedule) == 0)
 		when = loop_earlier(when, w->outcomes.health.changed_at + limit_options.idle_timeout);
 	return when;
+}
+
+/* Counts the jobs that a stop waits for during --grace, and no longer. */
+static size_t
+count_unfinished(const struct schedule *s)
+{
+	return schedule_at_work(s) + schedule_count(s, TASK_FORWARDING);
 }
 
 /* Returns when the work of --count or --max-jobs is finished; -1 if it is not yet, or if until.c decides that. */
@@ -59,7 +70,7 @@ finished_at(const struct worker *w)
 
 	if (counters_at_limit(c) && schedule_empty(s))
 		return w->finish.mode == FINISH_WHEN_DONE && c->succeeded >= c->max_taken ? -1 : 0;
-	if (!counters_all_started(c) || schedule_at_work(s) + schedule_count(s, TASK_CHECKING) > 0)
+	if (!counters_all_started(c) || count_unfinished(s) + schedule_count(s, TASK_CHECKING) > 0)
 		return -1;
 	SCHEDULE_FOREACH_IN(t, s, TASK_WAITING)
 		if (t->split && !w->outcomes.breaker.open)
@@ -104,6 +115,8 @@ stop_run(struct worker *w, int64_t now)
 		return;
 	if (w->admission.state != ADMISSION_OPEN)
 		link_check_stop(&w->link, w->mq);
+	if (w->outcomes.target.stalled)
+		forward_abandon(&w->outcomes);
 	held_stop(&w->outcomes, now >= pending_until(w), now);
 	QUEUES_FOREACH(q, w)	/* sends new copies now, as no event would wake the loop for them */
 		transfer_run(&w->outcomes, &q->copies, now);
@@ -141,9 +154,12 @@ enter_stage(struct worker *w, enum shutdown_stage previous, enum shutdown_step s
 	if (stage == STAGE_DRAINING) {
 		if (!w->link.up)
 			snprintf(w->trouble, sizeof w->trouble, "%s", rmq_trouble(w->mq));
+		else if (!forwarding_is_ready(w))
+			strlcpy(w->trouble, downstream_trouble(&w->outcomes.target), sizeof w->trouble);
 		unsettled_shutdown(w->unsettled);
 	} else if (stage == STAGE_TERMINATING) {
-		tool_warn("terminating running commands (%s); their messages are requeued", why);
+		if (schedule_at_work(&w->schedule) > 0 || schedule_count(&w->schedule, TASK_FORWARDING) == 0)
+			tool_warn("terminating running commands (%s); their messages are requeued", why);
 		runner_cancel(w->runner, SIGTERM, -1);
 		held_abandon(&w->outcomes);
 	} else if (stage == STAGE_KILLING) {
@@ -151,6 +167,7 @@ enter_stage(struct worker *w, enum shutdown_stage previous, enum shutdown_step s
 	} else if (stage == STAGE_RELEASING) {
 		queues_leave(w);
 		outbox_close(w->outcomes.replies);
+		downstream_close(&w->outcomes.target);
 	} else if (stage == STAGE_CLOSING) {
 		unsettled_close(w->unsettled);
 		rmq_close(w->mq);
@@ -158,6 +175,16 @@ enter_stage(struct worker *w, enum shutdown_stage previous, enum shutdown_step s
 		unsettled_abort(w->unsettled, why);
 		tool_warn(LINK_DOUBT, why);
 	}
+}
+
+static bool
+is_flushed(const struct worker *w)
+{
+	const struct outcomes *o = &w->outcomes;
+
+	if (outbox_session(o->replies) != NULL || outbox_session(o->target.outbox) != NULL)
+		return false;
+	return queues_gone(w) && !results_pending(w);
 }
 
 bool
@@ -175,12 +202,12 @@ stop_advance(struct worker *w, int64_t now)
 			rmq_hurry(w->mq);
 		f.released = previous == STAGE_RELEASING && w->link.up && release(w);
 		f.busy_until = unsettled_extend(w->unsettled, s->deadline, false);
-	} else if (previous == STAGE_DRAINING && schedule_at_work(&w->schedule) == 0) {
+	} else if (previous == STAGE_DRAINING && count_unfinished(&w->schedule) == 0) {
 		f.busy_until = pending_until(w);
 	}
 	f.idle = schedule_empty(&w->schedule);
 	f.closed = w->session_ended || (!w->link.up && !rmq_consuming(w->mq));
-	f.flushed = outbox_session(w->outcomes.replies) == NULL && queues_gone(w) && !results_pending(w);
+	f.flushed = is_flushed(w);
 	if ((step = shutdown_advance(s, &f)) == STEP_NONE)
 		return w->outcomes.handover.needs_cancel && w->admission.state == ADMISSION_OPEN;
 	if (s->stage <= STAGE_RELEASING)
@@ -223,6 +250,8 @@ int
 stop_conclude(const struct worker *w, bool not_copied)
 {
 	bool disconnected = w->trouble[0] != '\0';
+	const struct health *health = &w->outcomes.health;
+	bool awaits_check = health->state == HEALTH_FAILING || health->state == HEALTH_STARTING;
 	size_t repeats = w->outcomes.recount.repeats;
 	struct shutdown_verdict v = shutdown_verdict(&w->shutdown, &(struct shutdown_summary){ .counters = &w->counters,
 	    .until = w->finish.mode, .gave_up = queues_given_up(w) > 0, .not_copied = not_copied,
@@ -232,8 +261,7 @@ stop_conclude(const struct worker *w, bool not_copied)
 	if (w->finish.mode == FINISH_WHEN_DONE)
 		QUEUES_FOREACH(q, w)
 			copies_warn_given_up(&q->copies);
-	if ((w->admission.unhealthy || w->outcomes.health.state == HEALTH_STARTING) &&
-	    shutdown_has(&w->shutdown, SHUTDOWN_TIME_LIMIT))
+	if (awaits_check && shutdown_has(&w->shutdown, SHUTDOWN_TIME_LIMIT))
 		tool_warn("stopped while waiting for the health check to pass");
 	if (v.cause == VERDICT_UNREACHABLE)
 		tool_warn("could not subscribe within the time limit%s%s", disconnected ? ": " : "", w->trouble);

@@ -8,6 +8,7 @@
 #include "message/headers.h"
 #include "settle/wear.h"
 #include "tool/tool.h"
+#include "worker/forwarding.h"
 #include "worker/need.h"
 #include "worker/outcome/failure.h"
 #include "worker/report.h"
@@ -117,6 +118,12 @@ count_unstarted(const struct worker *w, struct admission_facts *f)
 		}
 }
 
+static bool
+is_ready(const struct worker *w)
+{
+	return w->link.up && queues_decided(w) && forwarding_is_ready(w) && w->outcomes.health.state != HEALTH_STARTING;
+}
+
 static struct admission_facts
 gather_facts(struct worker *w, int64_t now)
 {
@@ -124,8 +131,7 @@ gather_facts(struct worker *w, int64_t now)
 	const struct schedule *s = &w->schedule;
 	struct admission_facts f = { .now = now, .round_trip_ms = rmq_answer_time(w->mq),
 	    .capacity = rmq_progress(w->mq).capacity,
-	    .ready = w->link.up && queues_decided(w) && w->outcomes.health.state != HEALTH_STARTING,
-	    .stopping = shutdown_requested(&w->shutdown),
+	    .ready = is_ready(w), .stopping = shutdown_requested(&w->shutdown),
 	    .outage_suspected = breaker_suspects_outage(&w->outcomes.breaker),
 	    .breaker_open = w->outcomes.breaker.open, .handover_cancels = handover->needs_cancel,
 	    .busy_slots = runner_active(w->runner) + schedule_count(s, TASK_WRITING),

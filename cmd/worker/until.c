@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /* See until.h.  The queues are counted only while the worker has no task, as a task may still be requeued. */
+#include <errno.h>
 #include <inttypes.h>
+#include <string.h>
+#include <unistd.h>
 
 #include "connect/version.h"
 #include "output/progress.h"
@@ -11,13 +14,35 @@
 
 enum { FIRST_SECOND_MS = 1000 };
 
+void
+until_read_input(struct worker *w)
+{
+	static bool warned;
+	char ignored[4096];
+	ssize_t n = read(STDIN_FILENO, ignored, sizeof ignored);
+
+	if (n == -1 && (errno == EINTR || errno == EAGAIN))
+		return;
+	w->input_open = n > 0;
+	if (n == -1) {
+		tool_warn("cannot read standard input: %s", strerror(errno));
+		shutdown_request(&w->shutdown, SHUTDOWN_ERROR, EX_IOERR);
+	} else if (n > 0 && !warned) {
+		tool_warn("warning: standard input has data, which is ignored; jobs come only from the queue, so the "
+		    "previous stage needs --forward");
+		warned = true;
+	}
+}
+
+/* With --until-eof, the first count follows the end of the input, so it includes all that the writer has published. */
 int64_t
 until_deadline(const struct worker *w)
 {
 	int64_t when;
 
-	if (w->finish.mode == FINISH_NEVER || !subscriber_is_idle(w) || queues_returning(w) ||
-	    (when = empty_time(&w->empty, link_active_at(w->mq, w->counters.active_at))) == -1)
+	if (w->finish.mode == FINISH_NEVER || w->input_open || !subscriber_is_idle(w) || queues_returning(w))
+		return -1;
+	if ((when = empty_time(&w->empty, link_active_at(w->mq, w->counters.active_at))) == -1)
 		return -1;
 	if (w->empty.rounds == 1 || (w->empty.rounds == 0 && w->last_verdict == FINISH_TENTATIVE))
 		return when;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See wait.h. */
 #include <signal.h>
+#include <unistd.h>
 
 #include "loop/loop.h"
 #include "output/progress.h"
@@ -30,18 +31,21 @@ has_enough_waiting(const struct worker *w)
 	    2 * waiting + w->jobs + resting > admission_total_prefetch(&w->admission);
 }
 
-/* Waits for the runner, the output of commands, and the first `nsessions' sessions. */
+/* Waits for the runner, the output of commands, standard input, and the first `nsessions' sessions. */
 static void
 wait_for(struct worker *w, size_t nsessions, int64_t deadline)
 {
-	size_t own = RESULTS_FDS + runner_nfds(w->runner);
+	size_t input = RESULTS_FDS + runner_nfds(w->runner), own = input + 1;
 	struct pollfd *fds = pipes_poll(&w->pipes, own);
 
 	if (fds == NULL)
 		tool_fail(EX_OSERR, "cannot wait for commands: out of memory");
 	deadline = loop_earlier(deadline, results_poll(w, fds));
 	deadline = loop_earlier(deadline, runner_prepare(w->runner, fds + RESULTS_FDS));
+	fds[input] = (struct pollfd){ .fd = w->input_open ? STDIN_FILENO : -1, .events = POLLIN };
 	loop_wait(w->sessions, nsessions, fds, own + w->pipes.nfds, deadline);
+	if (fds[input].revents != 0)
+		until_read_input(w);
 	runner_polled(w->runner, fds + RESULTS_FDS);
 	pipes_read(&w->pipes, own);
 	results_io(w, fds);
@@ -52,7 +56,8 @@ next_deadline(const struct worker *w)
 {
 	const int64_t all[] = { w->subscriber_at, dispatch_deadline(w), stop_deadline(w), until_deadline(w),
 	    backlog_deadline(w), stall_deadline(w), unsettled_deadline(w->unsettled), queues_deadline(w), fleet_time(w),
-	    check_deadline(w), joblog_deadline(&w->outcomes.log), notify_time(), progress_time() };
+	    check_deadline(w), joblog_deadline(&w->outcomes.log), notify_time(), progress_time(),
+	    downstream_deadline(&w->outcomes.target) };
 	int64_t when = -1;
 
 	for (size_t i = 0; i < sizeof all / sizeof *all; i++)
@@ -67,6 +72,8 @@ wait_for_more(struct worker *w)
 
 	*session++ = w->session_ended ? NULL : w->mq;
 	*session++ = outbox_session(w->outcomes.replies);
+	if (outbox_session(w->outcomes.target.outbox) != NULL)
+		*session++ = outbox_session(w->outcomes.target.outbox);
 	*session++ = unsettled_session(w->unsettled);
 	session = queues_sessions(w, session);
 	if (w->fleet.mq != NULL)

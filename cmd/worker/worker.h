@@ -31,7 +31,7 @@ struct worker {
 	environ_export	*connection;	/* exports the connection settings to the commands' environment */
 	char		 broker[PARENT_TEXT];	/* describes the broker in the commands' environment */
 	bool		 queues_named;	/* the user has named the queues, instead of using the default */
-	bool		 resident, chats, replies_to;
+	bool		 until_eof, resident, chats, replies_to;
 
 	struct rmq	*mq;
 	/* Counts other consumers while the worker is paused or unhealthy; may be NULL. */
@@ -63,6 +63,7 @@ struct worker {
 	struct finish	 finish;
 	/* Whether the work is finished, by the current round of queue counts and by the last complete round. */
 	enum finish_verdict round_verdict, last_verdict;
+	bool		 input_open;	/* --until-eof still waits for the end of standard input */
 	int64_t		 next_round_at;
 	int64_t		 sampled_at;	/* when backlog.c last counted the queues */
 	int64_t		 jobs_counted;	/* the jobs that had ended or were left at that count; 0: unknown */
@@ -80,7 +81,7 @@ struct worker {
 
 /*
  * Runs the worker, and returns its exit status.  The caller must have set the members from `config' to `replies_to',
- * the limits in `counters', `admission', and the shutdown's grace period.
+ * the limits in `counters', `admission', the shutdown's grace period, and the configuration of the target.
  */
 int	worker_run(struct worker *w);
 

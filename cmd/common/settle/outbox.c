@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* See settle/outbox.h. */
+#include <sys/param.h>
 #include <sys/queue.h>
 
 #include <stdlib.h>
@@ -7,6 +8,7 @@
 
 #include "connect/connect.h"
 #include "loop/link.h"
+#include "message/declare.h"
 #include "settle/outbox.h"
 #include "tool/tool.h"
 
@@ -29,6 +31,7 @@ struct outbox {
 	uint64_t	 last_cookie;
 	/* Messages up to this number were sent on a connection that was dropped. */
 	uint64_t	 aborted_through;
+	uint64_t	 nacked_through;	/* the highest number of a message that the broker has nacked */
 	bool		 closing, closed, disconnected;
 	struct rmq_error error;
 };
@@ -132,11 +135,15 @@ handle(struct outbox *o, const struct rmq_event *e, struct outbox_event *event)
 	case RMQ_RETURNED:
 		return take_outcome(o, e->cookie, OUTBOX_UNROUTABLE, event);
 	case RMQ_NACKED:
+		o->nacked_through = MAX(o->nacked_through, e->cookie);
 		return e->given_up && take_outcome(o, e->cookie, OUTBOX_NACKED, event);
 	case RMQ_REFUSED:
 		o->error = (struct rmq_error){ 0 };
 		rmq_fail(&o->error, RMQ_BAD_RECORD, e->code, "%.*s", RMQ_TEXT(e->text));
 		return take_outcome(o, e->cookie, OUTBOX_REFUSED, event);
+	case RMQ_MADE:
+		declare_tell_made(e);
+		return false;
 	case RMQ_BLOCKED:
 		tool_warn("%s; %s are held", words, o->contents);
 		return false;
@@ -223,6 +230,14 @@ bool
 outbox_blocked(const struct outbox *o)
 {
 	return o != NULL && o->link.blocked[0] != '\0';
+}
+
+bool
+outbox_nacked(const struct outbox *o)
+{
+	const struct outbox_message *oldest = o != NULL ? TAILQ_FIRST(&o->in_flight) : NULL;
+
+	return oldest != NULL && oldest->cookie <= o->nacked_through;
 }
 
 void

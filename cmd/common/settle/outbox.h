@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * outbox - publishes a consumer's copies and replies, and owns each until its outcome is taken
+ * outbox - publishes a consumer's copies, replies and outputs, and owns each until its outcome is taken
  *
  * It has a connection of its own, so that acknowledgements still flow while the broker blocks publishers
  * (https://www.rabbitmq.com/docs/alarms).  The connection is opened on demand and then kept.
@@ -56,6 +56,7 @@ bool		 outbox_next(struct outbox *o, struct outbox_event *event);
 struct rmq	*outbox_session(const struct outbox *o);	/* the session to poll; NULL while closed */
 bool		 outbox_connected(const struct outbox *o);	/* true once connected, with all declarations done */
 bool		 outbox_blocked(const struct outbox *o);	/* true while a broker alarm blocks publishing */
+bool		 outbox_nacked(const struct outbox *o);		/* true until the nacked messages have their outcomes */
 /* Closes the connection: gracefully if no message is in flight, and otherwise like outbox_reset(). */
 void		 outbox_close(struct outbox *o);
 void		 outbox_free(struct outbox *o);

@@ -76,8 +76,17 @@ task_release_output(struct task *t)
 	if (t->output.file != -1)
 		close(t->output.file);
 	rmq_buffer_free(&t->output.text);
+	parts_free(t->output.parts);
 	lines_free(&t->output.lines);
 	t->output = (struct task_output){ .file = -1 };
+}
+
+void
+task_cancel_outgoing(struct task *t)
+{
+	outbox_cancel(t->outgoing);
+	if (t->output.parts != NULL)
+		parts_cancel(t->output.parts);
 }
 
 void
@@ -104,6 +113,8 @@ task_output_size(const struct task *t)
 {
 	struct stat st;
 
+	if (t->output.parts != NULL)
+		return (int64_t)t->output.parts->text.len;
 	if (t->output.text.len > 0)
 		return (int64_t)t->output.text.len;
 	if (t->output.pipe != NULL)

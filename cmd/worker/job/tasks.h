@@ -4,9 +4,9 @@
  *
  * Each is waiting for a free job, or its command runs; or its command failed,
  * and it rests before it is tried again or goes back, or a copy of it is on
- * its way to where failed messages go; or its reply is on its way.  A tag is
- * good until its connection is lost; a command that still runs then is no
- * longer ours to settle.
+ * its way to where failed messages go; or its reply or forwarded output is on
+ * its way.  A tag is good until its connection is lost; a command that still
+ * runs then is no longer ours to settle.
  */
 #ifndef TASKS_H
 #define TASKS_H
@@ -22,6 +22,7 @@
 #include "worker/job/argument.h"
 #include "worker/job/exit_map.h"
 #include "worker/job/joblog.h"
+#include "worker/job/parts.h"
 #include "worker/job/pipes.h"
 #include "worker/job/result.h"
 
@@ -29,11 +30,12 @@
  * WRITING: its command has ended, but its output is not yet where it has to be.  NOTING: it has succeeded, and the file
  * of --once is to know it.  JOINED: another one of its batch has the command.  REQUEUING: it is requeued as
  * soon as worker/control/admission.h allows.  PROBING: how to requeue it depends on worker/retry/probe.h.
- * CHECKING: it has failed, and awaits the health check.  From WRITING to NOTING, its job has ended.
+ * CHECKING: it has failed, and awaits the health check.  FORWARDING: it has succeeded, and its output is not confirmed
+ * yet.  From WRITING to NOTING, its job has ended.
  */
 enum task_state {
 	TASK_WAITING, TASK_RUNNING, TASK_WRITING, TASK_CHECKING, TASK_PROBING, TASK_RESTING, TASK_COPYING,
-	TASK_REPLYING, TASK_NOTING, TASK_JOINED, TASK_REQUEUING
+	TASK_REPLYING, TASK_FORWARDING, TASK_NOTING, TASK_JOINED, TASK_REQUEUING
 };
 enum { TASK_STATES = TASK_REQUEUING + 1 };
 
@@ -79,6 +81,7 @@ struct task_output {
 	struct command_pipe	*pipe;	/* NULL: none */
 	int		 file;		/* see worker/results.h; -1: none */
 	struct rmq_buffer text;		/* instead of these: the text of a resident handler's answer */
+	struct parts	*parts;		/* holds the file's contents or the text once forwarding has begun; or NULL */
 	struct lines	 lines;		/* of the file */
 	off_t		 done;		/* of the file: bytes before this are passed on */
 	bool		 lost;		/* somebody else's output cannot be written, so this one is not read */
@@ -137,6 +140,7 @@ struct task {
 	struct job_record	*record;	/* of the attempt, if there is a log; NULL: it is written */
 	struct failure		 failure;
 	struct reply		*reply;		/* that it wants, or NULL */
+	bool			 forwards;	/* its output goes to the queue of --forward or --forward-lines */
 	char			*once;		/* its line in the file of --once, or NULL */
 	char			*key;		/* of --order-by, or NULL */
 	struct task		*joined;	/* the next of its batch, or NULL */
@@ -156,6 +160,8 @@ void		 task_set_input_size(struct task *t, size_t size);
 const char	*task_called(const struct task *);	/* in a line for people; good until the next one */
 void		 task_forget_record(struct task *);
 void		 task_release_output(struct task *);
+/* Stops tracking the task's copy, reply or forwarded output, which may still arrive. */
+void		 task_cancel_outgoing(struct task *t);
 void		 task_free(struct task *t);
 /* Bytes that its command wrote to its standard output so far; -1: not known, as it is ours. */
 int64_t		 task_output_size(const struct task *);
@@ -164,6 +170,13 @@ static inline bool
 task_is_unstarted(const struct task *t)
 {
 	return t->message == 0;
+}
+
+/* True if its job's output becomes the body of messages, instead of going to the worker's standard output. */
+static inline bool
+task_publishes_output(const struct task *t)
+{
+	return t->reply != NULL || t->forwards;
 }
 
 /* Returns the cause of RESULT_REFUSED. */

@@ -7,6 +7,7 @@
 #include "tool/tool.h"
 #include "worker/outcome/attempt.h"
 #include "worker/outcome/failure.h"
+#include "worker/outcome/forward.h"
 #include "worker/outcome/reply.h"
 
 /* A simulated job of the tutorial has no attempt number and no exit status, so it is simply acknowledged. */
@@ -26,10 +27,8 @@ conclude(struct outcomes *o, struct task *t)
 	} else if (action == ACTION_ACK) {
 		if (t->result.kind == RESULT_REFUSED)
 			tool_warn("%s: not run: %s", task_called(t), task_refusal(t));
-		for (struct task *rest; t != NULL; t = rest) {
-			rest = schedule_unjoin(t);
+		if (!t->forwards || !forward_begin(o, t))
 			outcome_succeeded(o, t);
-		}
 	} else if (action <= ACTION_LATER && t->failure_number > o->health.answered) {
 		schedule_move(o->schedule, t, TASK_CHECKING);
 	} else if (t->result.reason == REASON_NONE || o->health.state == HEALTH_FAILING || !unanswered_suspend(o, t)) {
@@ -61,6 +60,10 @@ attempt_ended(struct outcomes *o, struct task *t, bool output_lost)
 		member->result = t->result;
 	if (output_lost || (!t->owned && t->result.reason != REASON_NONE) || (t->disconnected && t->reply != NULL)) {
 		outcome_dispose(o, t, FATE_REQUEUE);
+		return;
+	}
+	if (t->forwards && t->result.reason == REASON_OUTPUT_LIMIT) {
+		forward_refuse(o, t, RESULT_TOO_LONG);
 		return;
 	}
 	if (t->reply != NULL ? t->result.code != 0 || t->result.reason != REASON_NONE : action_of(t) != ACTION_ACK)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* attempt - turns the result of a job into an ack, a reply or a failure for each of its messages */
+/* attempt - turns the result of a job into an ack, a reply, an output to forward or a failure */
 #ifndef ATTEMPT_H
 #define ATTEMPT_H
 

@@ -4,6 +4,7 @@
 #include "message/origin.h"
 #include "tool/tool.h"
 #include "worker/outcome/failure.h"
+#include "worker/outcome/forward.h"
 #include "worker/outcome/held.h"
 
 enum { LONG_AGO = 1 };	/* a failed_at for a message that failed at an unknown earlier time */
@@ -149,6 +150,7 @@ held_abandon(struct outcomes *o)
 {
 	struct task *t;
 
+	forward_abandon(o);
 	for (enum task_state ended = TASK_WRITING; ended < TASK_JOINED; ended++)
 		while ((t = schedule_first(o->schedule, ended)) != NULL)
 			outcome_dispose(o, t, FATE_REQUEUE);

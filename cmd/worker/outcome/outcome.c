@@ -82,7 +82,7 @@ warn_key_replaced(struct outcomes *o, const struct task *t)
 static void
 mark_requeue(struct outcomes *o, struct task *t, enum task_fate fate)
 {
-	outbox_cancel(t->outgoing);
+	task_cancel_outgoing(t);
 	schedule_move(o->schedule, t, TASK_REQUEUING);
 	t->fate = fate;
 }
@@ -114,12 +114,15 @@ outcome_dispose(struct outcomes *o, struct task *t, enum task_fate fate)
 void
 outcome_succeeded(struct outcomes *o, struct task *t)
 {
-	if (t->once == NULL)
-		outcome_dispose(o, t, FATE_SUCCEEDED);
-	else if (once_add(&o->once, t->once))
-		schedule_move(o->schedule, t, TASK_NOTING);
-	else
-		tool_fail(EX_OSERR, "cannot acknowledge a message: out of memory");
+	for (struct task *rest; t != NULL; t = rest) {
+		rest = schedule_unjoin(t);
+		if (t->once == NULL)
+			outcome_dispose(o, t, FATE_SUCCEEDED);
+		else if (once_add(&o->once, t->once))
+			schedule_move(o->schedule, t, TASK_NOTING);
+		else
+			tool_fail(EX_OSERR, "cannot acknowledge a message: out of memory");
+	}
 }
 
 void

@@ -6,6 +6,7 @@
  *	failure.h	from a failure to what disposition.h decides
  *	transfer.h	the copy in a retry or dead-letter queue, until it is confirmed
  *	reply.h		the reply, until it is confirmed
+ *	forward.h	the output for the next queue, until it is confirmed
  *
  * A task holds its --order-by key until outcome_dispose() removes it.  A requeue is only marked there, and is sent when
  * worker/control/admission.h allows it, so that a cancel can go first.
@@ -18,6 +19,7 @@
 #include "worker/control/health.h"
 #include "worker/control/shutdown.h"
 #include "worker/outcome/breaker.h"
+#include "worker/outcome/downstream.h"
 #include "worker/outcome/finished.h"
 #include "worker/outcome/once.h"
 #include "worker/outcome/recount.h"
@@ -47,6 +49,7 @@ struct outcomes {
 	struct unanswered unanswered;
 	struct joblog	 log;
 	struct outbox	*replies;
+	struct downstream target;	/* of --forward or --forward-lines */
 	/*
 	 * With --retry-type=native, how many more messages may be dead-lettered unrun, for their delivery count alone.
 	 */
@@ -62,7 +65,7 @@ struct outcomes {
  * the task's batch.
  */
 void	outcome_dispose(struct outcomes *o, struct task *t, enum task_fate fate);
-/* Acknowledges a successful job.  With --once, the ack waits for outcome_sync_once(). */
+/* Acknowledges the task or batch of a successful job.  With --once, the ack waits for outcome_sync_once(). */
 void	outcome_succeeded(struct outcomes *o, struct task *t);
 void	outcome_sync_once(struct outcomes *o);
 /* Writes the attempt's line to --joblog, unless it has been written already. */

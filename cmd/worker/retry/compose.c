@@ -13,6 +13,11 @@
 static const char *const outdated[] = { "x-last-exit", "x-last-signal", "x-last-error", "x-dead-reason",
     "x-paused-at" };
 
+/* The other headers that a copy can gain. */
+static const char *const lasting[] = { "x-attempt", "x-later", "x-first-failed-at", "x-last-failed-at", DELAYED_DUE,
+    "x-origin-exchange", "x-origin-routing-key", "x-origin-queue", "x-origin-cc", "x-origin-bcc", RMQ_ORIGIN_KEYS,
+    "x-origin-user-id", "x-origin-expiration" };
+
 struct copy {
 	struct rmq_table	*headers;
 	struct rmq_error	*error;
@@ -58,10 +63,24 @@ set_end(struct copy *c, struct result result, const struct failure *f)
 }
 
 static void
-set_headers(struct copy *c, const struct task *t, bool failed_before)
+remove_outdated(struct rmq_table *headers)
 {
 	for (size_t i = 0; i < sizeof outdated / sizeof *outdated; i++)
-		rmq_table_remove(c->headers, outdated[i]);
+		rmq_table_remove(headers, outdated[i]);
+}
+
+void
+compose_remove_headers(struct rmq_table *headers)
+{
+	remove_outdated(headers);
+	for (size_t i = 0; i < sizeof lasting / sizeof *lasting; i++)
+		rmq_table_remove(headers, lasting[i]);
+}
+
+static void
+set_headers(struct copy *c, const struct task *t, bool failed_before)
+{
+	remove_outdated(c->headers);
 	set_number(c, "x-attempt", RMQ_INT32, t->attempt - 1);
 	if (t->later > 0)
 		set_number(c, "x-later", RMQ_INT32, t->later);

@@ -38,6 +38,7 @@ dialog_send(struct handler *h, const struct runner_request *request)
 
 	job->id = ++h->pool->last_id;
 	job->offset = duplex_end(&h->duplex);
+	job->publishes_output = request->publishes_output;
 	job->wants_reply = request->wants_reply;
 	if (!protocol_request(job->id, &request->message, &h->duplex.out))
 		tool_fail(EX_OSERR, "cannot talk to a handler: out of memory");
@@ -70,7 +71,8 @@ take_line(struct handler *h, struct rmq_bytes line, bool complete, int64_t now)
 {
 	static char text[80];
 	bool is_reply = h->current != NULL && h->current->wants_reply;
-	size_t limit = is_reply ? PROTOCOL_MAX_REPLY : PROTOCOL_MAX_ANSWER;
+	bool is_published = h->current != NULL && h->current->publishes_output;
+	size_t limit = is_published ? PROTOCOL_MAX_REPLY : PROTOCOL_MAX_ANSWER;
 	struct protocol_answer answer;
 	const char *wrong;
 

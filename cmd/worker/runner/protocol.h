@@ -15,7 +15,7 @@
 
 #include "process/environ.h"
 
-/* The longest answer lines, in bytes.  PROTOCOL_MAX_REPLY is enough for an RPC reply of 128 MiB in base64. */
+/* The longest answer lines, in bytes.  PROTOCOL_MAX_REPLY is enough for an output of 128 MiB in base64. */
 enum { PROTOCOL_MAX_ANSWER = 1 << 20, PROTOCOL_MAX_REPLY = 171 << 20 };
 
 struct protocol_answer {

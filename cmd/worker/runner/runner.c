@@ -45,7 +45,7 @@ backend_job(const struct runner_request *request)
 	struct runner_job *job = allocate(sizeof *job);
 
 	job->owner = request->owner;
-	job->reply_file = request->wants_reply ? request->reply_file : -1;
+	job->output_file = request->publishes_output ? request->output_file : -1;
 	return job;
 }
 

@@ -51,8 +51,9 @@ struct runner_request {
 	const struct argument *argument;	/* the command line of -I, whose input is then /dev/null; or NULL */
 	bool		 bad_parameter;	/* the job fails without running */
 	int		 output, errors;	/* stdout and stderr of a spawned command; -1: the worker's own */
-	bool		 wants_reply;
-	int		 reply_file;	/* with wants_reply, a duplicate of `output' that is open until the job ends */
+	bool		 publishes_output;	/* the output is limited to RESULT_MAX_OUTPUT */
+	bool		 wants_reply;	/* even a failure's output is published, and the job is not retried */
+	int		 output_file;	/* with publishes_output, a duplicate of `output' that outlasts the job */
 };
 
 /* An accepted request.  The caller only reads it, but may take ownership of `text' once the job has ended. */
@@ -66,13 +67,13 @@ struct runner_job {
 	int64_t		 check_at;	/* when to check whether a signal has stopped the job's process; -1: never */
 	pid_t		 stopped;	/* the process that was last reported as stopped; 0: none */
 	struct result	 result;	/* its `reason' is set as soon as the job is being terminated */
-	int		 reply_file;	/* the file in which a spawned command writes its reply; -1: none */
+	int		 output_file;	/* the file of a spawned command's output, if that is published; -1: none */
 
 	/* The remaining members are only for resident handlers. */
 	struct rmq_buffer text;		/* the answer's text, or else an explanation of why there was no answer */
 	int64_t		 requested_ms;	/* the retry delay that the handler asked for; 0: none */
 	uint64_t	 id, offset;	/* the request's ID, and its byte offset in the handler's input */
-	bool		 wants_reply;
+	bool		 publishes_output, wants_reply;
 };
 
 /* These end the program if there is no memory, or if resident handlers cannot be executed. */

@@ -9,17 +9,17 @@
 #include "tool/tool.h"
 #include "worker/runner/backend.h"
 
-enum { MAX_BYTES_PER_MS = 4 << 20 };	/* the fastest that a command is assumed to write its reply */
+enum { MAX_BYTES_PER_MS = 4 << 20 };	/* the fastest that a command is assumed to write its output */
 
 struct spawner {
 	struct runner	 runner;
-	int64_t		 check_at;	/* when to check the sizes of reply files next; -1: none is being written */
+	int64_t		 check_at;	/* when to check the sizes of output files next; -1: none is being written */
 };
 
 static void
-schedule_check(struct spawner *s, off_t reply_size)
+schedule_check(struct spawner *s, off_t output_size)
 {
-	s->check_at = loop_earlier(s->check_at, rmq_now() + 1 + (RESULT_MAX_OUTPUT - reply_size) / MAX_BYTES_PER_MS);
+	s->check_at = loop_earlier(s->check_at, rmq_now() + 1 + (RESULT_MAX_OUTPUT - output_size) / MAX_BYTES_PER_MS);
 }
 
 static int
@@ -51,7 +51,7 @@ start(struct runner *r, const struct runner_request *request)
 	process.env = r->environ.vars;
 	if ((pid = job_start(&process, &why)) > 0) {
 		backend_activate(r, backend_job(request), pid);
-		if (request->wants_reply)
+		if (request->publishes_output)
 			schedule_check((struct spawner *)r, 0);
 		return 0;
 	}
@@ -87,11 +87,9 @@ expired(struct runner *r, struct runner_job *job)
 		terminate(job, job->result.reason, SIGKILL, -1);
 }
 
-/*
- * Kills commands whose reply is too large.  Sizes are polled because a command may seek in its reply, so it is a file.
- */
+/* Kills commands whose output is too large.  Sizes are polled because a command may seek, so its output is a file. */
 static void
-check_replies(struct runner *r, int64_t now)
+check_outputs(struct runner *r, int64_t now)
 {
 	struct spawner *s = (struct spawner *)r;
 	struct runner_job *job;
@@ -101,7 +99,7 @@ check_replies(struct runner *r, int64_t now)
 		return;
 	s->check_at = -1;
 	TAILQ_FOREACH(job, &r->active, link) {
-		if (job->reply_file == -1 || fstat(job->reply_file, &st) == -1)
+		if (job->output_file == -1 || fstat(job->output_file, &st) == -1)
 			continue;
 		if (st.st_size <= RESULT_MAX_OUTPUT)
 			schedule_check(s, st.st_size);
@@ -137,7 +135,7 @@ struct runner *
 runner_open_spawn(const struct runner_config *config)
 {
 	static const struct runner_ops ops = { .start = start, .cancel = cancel, .expired = expired, .exited = exited,
-	    .prepare = next_check, .run = check_replies };
+	    .prepare = next_check, .run = check_outputs };
 	struct spawner *s;
 
 	executable_warn(config->argv[0], true);

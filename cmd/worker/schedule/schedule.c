@@ -81,13 +81,14 @@ schedule_may_move(enum task_state from, enum task_state to)
 		[TASK_WAITING] = FAILED | 1 << TASK_RUNNING | 1 << TASK_JOINED | 1 << TASK_REPLYING,
 		[TASK_RUNNING] = 1 << TASK_WAITING | 1 << TASK_WRITING,
 		[TASK_WRITING] = FAILED | 1 << TASK_WAITING | 1 << TASK_NOTING | 1 << TASK_REPLYING |
-		    1 << TASK_CHECKING,
+		    1 << TASK_CHECKING | 1 << TASK_FORWARDING,
 		[TASK_CHECKING] = FAILED | 1 << TASK_WAITING,
 		[TASK_JOINED] = FAILED | 1 << TASK_WAITING | 1 << TASK_NOTING,
 		[TASK_RESTING] = FAILED | 1 << TASK_WAITING,
 		[TASK_PROBING] = FAILED,
 		[TASK_COPYING] = FAILED,
 		[TASK_REPLYING] = 1 << TASK_REQUEUING,
+		[TASK_FORWARDING] = FAILED | 1 << TASK_WAITING | 1 << TASK_NOTING,
 		[TASK_NOTING] = 1 << TASK_REQUEUING,
 	};
 
@@ -135,7 +136,7 @@ outlives_its_tag(const struct task *t)
 	if (t->state == TASK_REPLYING)
 		return !t->disconnected;
 	return t->state == TASK_RUNNING || t->state == TASK_WRITING || t->state == TASK_CHECKING ||
-	    t->state == TASK_JOINED;
+	    t->state == TASK_FORWARDING || t->state == TASK_JOINED;
 }
 
 void
@@ -200,7 +201,7 @@ size_t
 schedule_in_progress(const struct schedule *s)
 {
 	return schedule_at_work(s) + s->counts[TASK_RESTING] + s->counts[TASK_COPYING] + s->counts[TASK_REPLYING] +
-	    s->counts[TASK_NOTING] + s->counts[TASK_PROBING] + s->counts[TASK_CHECKING];
+	    s->counts[TASK_NOTING] + s->counts[TASK_PROBING] + s->counts[TASK_CHECKING] + s->counts[TASK_FORWARDING];
 }
 
 size_t

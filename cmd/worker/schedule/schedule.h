@@ -52,8 +52,8 @@ void	schedule_rest(struct schedule *s, struct task *t, int64_t until);
 void	schedule_remove(struct schedule *s, struct task *t);	/* also frees the task */
 void	schedule_mark_disconnected(struct schedule *s);	/* call when the connection is lost, before schedule_disown() */
 /*
- * Call when the channel is lost.  Removes every task, except those with a job or a copy in flight, or with a reply if
- * the connection stayed up.
+ * Call when the channel is lost.  Removes every task, except those with a job, an output to forward or a copy in
+ * flight, or with a reply if the connection stayed up.
  */
 void	schedule_disown(struct schedule *s);
 

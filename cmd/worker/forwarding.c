@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: MIT */
+/* See forwarding.h. */
+#include <string.h>
+#include <unistd.h>
+
+#include "tool/tool.h"
+#include "worker/forwarding.h"
+#include "worker/outcome/forward.h"
+#include "worker/results.h"
+#include "worker/turns.h"
+
+struct forwarding_options forwarding_options;
+
+bool
+forwarding_is_on(void)
+{
+	return forwarding_options.whole != NULL || forwarding_options.lines != NULL;
+}
+
+/* Returns the name of another option that decides where a command's output goes, or NULL. */
+static const char *
+find_rival(const struct worker *w)
+{
+	if (forwarding_options.whole != NULL && forwarding_options.lines != NULL)
+		return "forward";
+	if (w->replies_to)
+		return "reply";
+	return work_output_options.collect ? "collect" : work_output_options.tag;
+}
+
+static bool
+consumes_from(const struct worker *w, const char *queue)
+{
+	const struct worker_queue *q;
+
+	if (w->tap != NULL && w->tap->queue == NULL)
+		return false;
+	QUEUES_FOREACH(q, w)
+		if (strcmp(q->name, queue) == 0)
+			return true;
+	return false;
+}
+
+void
+forwarding_configure(struct worker *w)
+{
+	bool by_line = forwarding_options.lines != NULL;
+	const char *option = by_line ? "--forward-lines" : "--forward";
+	const char *queue = by_line ? forwarding_options.lines : forwarding_options.whole;
+
+	if (queue == NULL)
+		return;
+	if (*queue == '\0')
+		tool_usage("%s needs the name of a queue", option);
+	if (w->command == NULL)
+		tool_usage("%s needs a command", option);
+	if (find_rival(w) != NULL)
+		tool_usage("%s and --%s exclude each other", option, find_rival(w));
+	if (consumes_from(w, queue))
+		tool_usage("%s cannot name '%s', which this worker consumes: it would wait for itself if that queue is "
+		    "full", option, queue);
+	w->outcomes.target.config = (struct downstream_config){ .queue = queue, .by_line = by_line,
+	    .inherits = turns_options.batch == 0 };
+}
+
+bool
+forwarding_is_ready(const struct worker *w)
+{
+	return !forwarding_is_on() || w->outcomes.target.declared;
+}
+
+/* In a pipeline, the reader of standard output is the next stage.  Once that has exited, nobody will end the stall. */
+static void
+handle_stall(struct worker *w)
+{
+	const struct downstream *target = &w->outcomes.target;
+
+	if (*downstream_trouble(target) != '\0')
+		outcome_note_error(&w->outcomes, downstream_trouble(target), rmq_bytes(""));
+	if (!shutdown_requested(&w->shutdown) && results_has_no_reader(STDOUT_FILENO)) {
+		tool_warn("stopping, because the next stage has exited, and queue '%s' takes no messages",
+		    target->config.queue);
+		shutdown_request(&w->shutdown, SHUTDOWN_ERROR, EX_TEMPFAIL);
+	}
+}
+
+void
+forwarding_run(struct worker *w, int64_t now)
+{
+	if (!forwarding_is_on())
+		return;
+	forward_send(&w->outcomes, now);
+	if (w->outcomes.target.stalled)
+		handle_stall(w);
+}

@@ -1,0 +1,166 @@
+/* SPDX-License-Identifier: MIT */
+/* See downstream.h. */
+#include <sys/param.h>
+
+#include <string.h>
+
+#include "loop/loop.h"
+#include "message/declare.h"
+#include "tool/tool.h"
+#include "worker/outcome/downstream.h"
+
+enum { PAUSE_MS = 1000, STALL_MS = 5000 };
+
+/* The queue belongs to the next stage, so it gets none of the arguments that are meant for this worker's own. */
+static void
+connect_and_declare(struct downstream *d)
+{
+	rmq_declare_queue(outbox_connect(d->outbox), &(struct rmq_queue){
+	    .name = d->config.queue,
+	    .declare = declare_how(d->config.queue, RMQ_MAKE_OR_FIND),
+	    .denied_will_do = true,
+	    .tell_made = true,
+	    .accept = DECLARE_ACCEPT });
+}
+
+void
+downstream_open(struct downstream *d, const struct rmq_config *config)
+{
+	struct rmq_config patient = *config;
+
+	if (d->config.queue == NULL || d->closed)
+		return;
+	patient.nack_limit = -1;
+	patient.max_nack_pause = PAUSE_MS;
+	d->outbox = outbox_new(&patient, "outputs");
+	connect_and_declare(d);
+}
+
+void
+downstream_close(struct downstream *d)
+{
+	if (!d->closed)
+		outbox_close(d->outbox);
+	d->closed = true;
+}
+
+void
+downstream_free(struct downstream *d)
+{
+	outbox_free(d->outbox);
+	d->outbox = NULL;
+}
+
+static void
+pause_after(struct downstream *d, const char *failure, int64_t now)
+{
+	strlcpy(d->failure, failure, sizeof d->failure);
+	d->resume_at = now + PAUSE_MS;
+}
+
+bool
+downstream_next(struct downstream *d, struct outbox_event *e, int64_t now)
+{
+	bool has_event = outbox_next(d->outbox, e);
+
+	d->declared |= outbox_connected(d->outbox);
+	if (!has_event)
+		return false;
+	if (e->type == OUTBOX_CONFIRMED) {
+		d->has_confirmed = true;
+		d->waiting_since = now;
+		d->failure[0] = '\0';
+	} else if (e->type == OUTBOX_UNROUTABLE) {
+		pause_after(d, "it does not exist, or its node is down", now);
+	} else if (e->type == OUTBOX_FAILED) {
+		d->refused = !d->has_confirmed;
+		pause_after(d, e->error->text, now);
+	}
+	return true;
+}
+
+/* New messages wait for nacked ones, as they would take the room for which those are waiting. */
+bool
+downstream_ready(struct downstream *d, int64_t now)
+{
+	if (d->closed || now < d->resume_at)
+		return false;
+	if (outbox_session(d->outbox) == NULL)
+		connect_and_declare(d);
+	return outbox_ready(d->outbox) && !outbox_nacked(d->outbox);
+}
+
+const char *
+downstream_trouble(const struct downstream *d)
+{
+	const struct rmq *mq = outbox_session(d->outbox);
+
+	if (outbox_blocked(d->outbox))
+		return "the broker has blocked publishing";
+	if (outbox_nacked(d->outbox))
+		return "it rejects messages, and may be full";
+	if (mq != NULL && *rmq_trouble(mq) != '\0')
+		return rmq_trouble(mq);
+	return d->failure;
+}
+
+bool
+downstream_is_congested(const struct downstream *d)
+{
+	return d->backlog || d->stalled || *downstream_trouble(d) != '\0';
+}
+
+/* On a slow link, a large message makes progress long before its confirm. */
+static bool
+is_overdue(struct downstream *d, int64_t now)
+{
+	const struct rmq *mq = outbox_session(d->outbox);
+
+	if (d->waiting_since == 0 || now < d->waiting_since + STALL_MS)
+		return false;
+	if (mq != NULL && *downstream_trouble(d) == '\0')
+		d->waiting_since = MAX(d->waiting_since, rmq_progress(mq).uploaded_at);
+	return now >= d->waiting_since + STALL_MS;
+}
+
+static void
+report_stall(const struct downstream *d)
+{
+	const char *trouble = downstream_trouble(d);
+
+	if (d->stalled)
+		tool_warn("cannot forward to queue '%s': %s; starting no job until it takes messages", d->config.queue,
+		    *trouble != '\0' ? trouble : "the broker does not answer");
+	else
+		tool_warn("forwarding to queue '%s' has resumed", d->config.queue);
+}
+
+void
+downstream_watch(struct downstream *d, bool awaited, bool backlog, int64_t now)
+{
+	if (d->outbox == NULL || d->closed)
+		return;
+	d->backlog = backlog;
+	if (now >= d->resume_at)
+		d->resume_at = 0;
+	if (d->declared && !awaited)
+		d->waiting_since = 0;
+	else if (d->waiting_since == 0)
+		d->waiting_since = now;
+	if (is_overdue(d, now) != d->stalled) {
+		d->stalled = !d->stalled;
+		report_stall(d);
+	}
+}
+
+/* During a stall, the worker also looks periodically whether the next stage has died. */
+int64_t
+downstream_deadline(const struct downstream *d)
+{
+	int64_t when;
+
+	if (d->closed || d->waiting_since == 0)
+		return -1;
+	when = d->stalled ? rmq_now() + PAUSE_MS : d->waiting_since + STALL_MS;
+	return d->resume_at != 0 ? loop_earlier(when, d->resume_at) : when;
+}

@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * downstream - the target queue of --forward or --forward-lines: its connection, and whether it takes messages
+ *
+ * A target that is full, deleted or unreachable is tried again without a time limit.  The session repeats what is
+ * nacked, or lost with its connection.  A message that comes back is the caller's to submit again, after a pause.
+ *
+ * The queue is declared on each new connection, and at no other time.  One that is deleted meanwhile is awaited,
+ * because whoever replaces it may want arguments that this worker does not know.
+ *
+ * The target has "stalled" if the worker has waited five seconds for its first declaration, or for any confirm.
+ */
+#ifndef DOWNSTREAM_H
+#define DOWNSTREAM_H
+
+#include "settle/outbox.h"
+
+struct downstream_config {
+	const char	*queue;		/* NULL: the worker does not forward */
+	bool		 by_line;
+	bool		 inherits;	/* false with --batch, whose output belongs to no single input */
+};
+
+/* Other files only read this, apart from setting `config' at the start. */
+struct downstream {
+	struct downstream_config config;
+	struct outbox	*outbox;	/* NULL before downstream_open() */
+	bool		 declared, has_confirmed, stalled, closed;
+	/* The session has failed before any confirm, so the setup is wrong.  Later failures are waited out. */
+	bool		 refused;
+	bool		 backlog;	/* some output could not be submitted yet */
+	int64_t		 waiting_since;	/* the start of the wait, or its last progress; 0: nothing is awaited */
+	int64_t		 resume_at;	/* the end of the pause; 0: there is none */
+	char		 failure[600];	/* why a message has failed since the last confirm; "": none has */
+};
+
+void	downstream_open(struct downstream *d, const struct rmq_config *config);	/* connects, and declares the queue */
+void	downstream_close(struct downstream *d);		/* messages in flight are dropped, but may still arrive */
+void	downstream_free(struct downstream *d);
+
+/* Like outbox_next().  Call it in each loop iteration until it returns false. */
+bool	downstream_next(struct downstream *d, struct outbox_event *event, int64_t now);
+/* True if a message may be submitted to the outbox.  Connects again if necessary. */
+bool	downstream_ready(struct downstream *d, int64_t now);
+/*
+ * Call in each loop iteration.  `awaited' says that some output is unconfirmed, and `backlog' that downstream_ready()
+ * has kept some from being submitted.  Warns when a stall begins or ends.
+ */
+void	downstream_watch(struct downstream *d, bool awaited, bool backlog, int64_t now);
+bool	downstream_is_congested(const struct downstream *d);	/* true if further output would only have to wait */
+const char *downstream_trouble(const struct downstream *d);	/* why it takes no messages; "" if no reason is known */
+int64_t	downstream_deadline(const struct downstream *d);	/* -1: none */
+
+#endif

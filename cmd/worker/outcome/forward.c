@@ -1,0 +1,264 @@
+/* SPDX-License-Identifier: MIT */
+/* See forward.h. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "loop/status.h"
+#include "tool/hint.h"
+#include "tool/plural.h"
+#include "worker/job/output_file.h"
+#include "worker/outcome/derive.h"
+#include "worker/outcome/failure.h"
+#include "worker/outcome/forward.h"
+
+static size_t
+count_unconfirmed(const struct outcomes *o)
+{
+	return schedule_count(o->schedule, TASK_FORWARDING);
+}
+
+/*
+ * True if the failure of status 65 would repeat without end, and with it the lines that were sent before the refused
+ * one.  A failed batch is only run again one message at a time.
+ */
+static bool
+would_repeat_forever(const struct task *t, enum exit_action action)
+{
+	if (action == ACTION_ACK || action == ACTION_REJECT || action == ACTION_NACK || action == ACTION_STOP)
+		return false;
+	return t->copies->state != COPIES_ON && t->joined == NULL;
+}
+
+void
+forward_refuse(struct outcomes *o, struct task *t, const char *cause)
+{
+	const struct result refused = { .kind = RESULT_EXITED, .code = EX_DATAERR };
+	enum exit_action action = exit_map_action(refused);
+	char why[600];
+
+	snprintf(why, sizeof why, "cannot forward its output: %s", cause);
+	outcome_note_error(o, why, rmq_bytes(""));
+	task_cancel_outgoing(t);
+	for (struct task *member = t; member != NULL; member = member->joined)
+		member->result = refused;
+	if (would_repeat_forever(t, action)) {
+		tool_warn("%s: %s; requeuing it and stopping, as there is no dead-letter queue (see --attempts)",
+		    task_called(t), why);
+		o->counters->failed++;
+		shutdown_request(o->shutdown, SHUTDOWN_ERROR, EX_DATAERR);
+		outcome_dispose(o, t, FATE_REQUEUE);
+	} else if (action == ACTION_ACK) {
+		tool_warn("%s: %s; acknowledging it, as --exit-map says for status 65", task_called(t), why);
+		outcome_succeeded(o, t);
+	} else {
+		free(t->failure.said);
+		t->failure.said = strdup(why);
+		t->failure.reason = action == ACTION_DEAD ? "exit" : NULL;
+		failure_handle(o, t, action, why);
+	}
+}
+
+static void
+warn_of_dropped_output(const struct task *t)
+{
+	static bool warned;
+
+	if (!warned)
+		tool_warn("warning: %s: its output is dropped, as only status 0 forwards; --exit-map acknowledges "
+		    "status %d", task_called(t), t->result.code);
+	warned = true;
+}
+
+bool
+forward_begin(struct outcomes *o, struct task *t)
+{
+	bool has_output = t->output.file != -1 ? task_output_size(t) != 0 : t->output.text.len > 0;
+
+	if (t->result.code != 0) {
+		if (has_output)
+			warn_of_dropped_output(t);
+		return false;
+	}
+	if (!has_output && !o->target.config.by_line)
+		HINT_ONCE("%s: no output; such jobs are acknowledged, and forward nothing", task_called(t));
+	if (has_output)
+		schedule_move(o->schedule, t, TASK_FORWARDING);
+	return has_output;
+}
+
+/* An error of this machine is no fault of the job. */
+static void
+on_error(struct outcomes *o, struct task *t, const struct rmq_error *error)
+{
+	if (error->status != RMQ_SYSTEM) {
+		forward_refuse(o, t, error->text);
+		return;
+	}
+	tool_warn("%s: cannot forward its output: %s; requeuing it and stopping", task_called(t), error->text);
+	shutdown_request(o->shutdown, SHUTDOWN_ERROR, EX_OSERR);
+	outcome_dispose(o, t, FATE_REQUEUE);
+}
+
+static void
+succeed_if_confirmed(struct outcomes *o, struct task *t)
+{
+	if (!parts_unsent(t->output.parts) && !parts_in_flight(t->output.parts))
+		outcome_succeeded(o, t);
+}
+
+static void
+on_target_refused(struct outcomes *o, const struct rmq_error *error)
+{
+	tool_warn("cannot forward to queue '%s': %s", o->target.config.queue, error->text);
+	shutdown_request(o->shutdown, SHUTDOWN_ERROR, status_of(error->status));
+	forward_abandon(o);
+}
+
+static void
+on_outcome(struct outcomes *o, const struct outbox_event *e, int64_t now)
+{
+	struct part *part = e->owner;
+	struct task *t = part->parts->task;
+
+	if (e->type == OUTBOX_CONFIRMED) {
+		o->counters->active_at = now;
+		parts_confirmed(part);
+		succeed_if_confirmed(o, t);
+	} else if (e->type == OUTBOX_REFUSED) {
+		forward_refuse(o, t, e->error->text);
+	} else {
+		parts_failed(part);
+	}
+}
+
+void
+forward_collect(struct outcomes *o, int64_t now)
+{
+	struct outbox_event e;
+
+	while (downstream_next(&o->target, &e, now))
+		if (e.owner != NULL)
+			on_outcome(o, &e, now);
+		else if (e.type == OUTBOX_FAILED && o->target.refused)
+			on_target_refused(o, e.error);
+}
+
+/*
+ * An output stays in its file until the target has room for it.  The file is closed then, or the jobs that await their
+ * confirms could use up the descriptors.
+ */
+static bool
+load_output(const struct downstream *target, struct task *t, struct rmq_error *e)
+{
+	struct task_output *output = &t->output;
+
+	if (output->parts != NULL)
+		return true;
+	if (output->text.len > RESULT_MAX_OUTPUT)
+		return rmq_fail(e, RMQ_BAD_RECORD, 0, RESULT_TOO_LONG);
+	if (output->file != -1) {
+		if (!output_file_read(output->file, &output->text, e))
+			return false;
+		close(output->file);
+		output->file = -1;
+	}
+	output->parts = parts_new(t, &output->text, target->config.by_line);
+	return true;
+}
+
+/* A full queue can take a later line before one that it has rejected, so the lines of an ordered job go singly. */
+static bool
+has_part_to_send(const struct task *t)
+{
+	const struct parts *parts = t->output.parts;
+
+	if (parts == NULL)
+		return true;
+	if (t->key != NULL && parts_in_flight(parts))
+		return false;
+	return parts_unsent(parts);
+}
+
+/* Submits as many parts as the target takes.  Returns false if one can never be sent. */
+static bool
+submit_parts(struct outcomes *o, struct task *t, int64_t now, struct rmq_error *e)
+{
+	struct downstream *target = &o->target;
+	struct rmq_properties input = { 0 }, properties;
+	struct rmq_message message = { .exchange = rmq_bytes(""), .routing_key = rmq_bytes(target->config.queue),
+	    .properties = &properties, .mandatory = true };
+	struct rmq_table *headers;
+	bool submitted = true;
+
+	if (target->config.inherits && !rmq_decode_properties(o->mq, &t->delivery, &input, e))
+		return false;
+	if ((headers = derive_properties(&input, &properties)) == NULL)
+		return rmq_fail(e, RMQ_SYSTEM, 0, "out of memory");
+	while (submitted && has_part_to_send(t) && downstream_ready(target, now)) {
+		struct part *part = parts_take(t->output.parts);
+		char id[UUID_TEXT];
+
+		properties.message_id = derive_id(input.message_id, t->copies->queue, part, id);
+		message.body = part->body;
+		submitted = outbox_submit(target->outbox, &message, &part->outgoing, part, e);
+	}
+	rmq_table_free(headers);
+	return submitted;
+}
+
+/* Returns false if the target has no room for the task's next part. */
+static bool
+send_output(struct outcomes *o, struct task *t, int64_t now)
+{
+	struct rmq_error error = { 0 };
+
+	if (!downstream_ready(&o->target, now))
+		return false;
+	if (!load_output(&o->target, t, &error) || !submit_parts(o, t, now, &error))
+		on_error(o, t, &error);
+	else if (has_part_to_send(t))
+		return false;
+	else
+		succeed_if_confirmed(o, t);	/* an output of empty lines has no part */
+	return true;
+}
+
+void
+forward_send(struct outcomes *o, int64_t now)
+{
+	struct task *t, *following;
+	bool has_room = true;
+
+	if (o->target.closed)
+		forward_abandon(o);
+	SCHEDULE_FOREACH_IN_SAFE(t, o->schedule, TASK_FORWARDING, following)
+		if (has_part_to_send(t) && !(has_room = send_output(o, t, now)))
+			break;
+	outcome_sync_once(o);
+	downstream_watch(&o->target, count_unconfirmed(o) > 0, !has_room, now);
+}
+
+bool
+forward_holds_jobs(const struct outcomes *o)
+{
+	return count_unconfirmed(o) > 0 && downstream_is_congested(&o->target);
+}
+
+/* The status of a refusal says more than 75, and nothing has been forwarded then. */
+void
+forward_abandon(struct outcomes *o)
+{
+	size_t n = count_unconfirmed(o);
+	struct task *t;
+
+	if (n > 0 && !o->target.refused) {
+		tool_warn("queue '%s' has not confirmed the output of %zu job%s, which will run again",
+		    o->target.config.queue, n, plural(n));
+		shutdown_request(o->shutdown, SHUTDOWN_IN_DOUBT, 0);
+	}
+	downstream_close(&o->target);
+	while ((t = schedule_first(o->schedule, TASK_FORWARDING)) != NULL)
+		outcome_dispose(o, t, FATE_REQUEUE);
+}

@@ -1,0 +1,76 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# worker --until-eof, and pipelines of workers.
+# shellcheck disable=SC2016,SC2030,SC2031 # words for another shell; each case has its own variables
+
+bats_require_minimum_version 1.5.0
+load ../broker
+load worker
+
+setup_file() { new_vhost; }
+setup() { setup_case; }
+teardown() { teardown_case; }
+
+# Splits each of three documents into three pages, reads each page, and indexes the results in ./log.
+pipeline() {
+	set -o pipefail
+	printf '%s\n' a b c | work-publish -q "$queue.split" -l |
+		worker -q "$queue.split" --attempts 3 --until-eof --forward-lines "$queue.ocr" -I {} -- ./pages {} |
+		worker -q "$queue.ocr" --attempts 3 --until-eof -P 8 --forward "$queue.index" "$@" -I {} -- ./ocr {} |
+		worker -q "$queue.index" --attempts 3 --until-eof -- ./index
+}
+
+write_stages() { # PAGE-THAT-FAILS
+	printf '#!/bin/sh\nseq -f "$1%%g" 3\n' >pages
+	printf '#!/bin/sh\necho "text-$1"\n[ "$1" != %s ]\n' "$1" >ocr
+	printf '#!/bin/sh\ncat >>log\n' >index
+	chmod +x pages ocr index
+}
+
+# bats test_tags=core
+@test "a pipeline of three stages gives each result once" {
+	write_stages none
+	run -0 pipeline
+	[ "$(sort log | xargs)" = "$(echo text-{a,b,c}{1,2,3})" ]
+	run -1 grep -Ev '^worker: (created|declared the) queue' <<<"$output"
+}
+
+@test "nothing of a job that fails in the middle goes on, and the pipeline gives 1" {
+	write_stages b2
+	run -1 pipeline --delays 10ms
+	[ "$(sort log | xargs)" = "$(echo text-{a1,a2,a3,b1,b3,c1,c2,c3})" ]
+	[ "$(receive -q "$queue.ocr.dead" --until-empty)" = b2 ]
+}
+
+@test "the worker creates its queue, and outlasts --until-done until its input ends" {
+	spawn w bash -c 'until [ -e go ]; do sleep 0.05; done | worker -q "$1" --until-eof -- sh -c "cat >>log"' - "$queue"
+	await_consumers 10 1 "$queue"
+	declare_queue "$queue.clock"
+	run -0 worker -q "$queue.clock" --until-done -- true
+	run -0 worker -q "$queue.clock" --until-done -- true
+	put late
+	touch go
+	expect_status 0 w
+	[ "$(cat log)" = late ]
+}
+
+@test "input gets one warning without a terminal, and neither a job nor the health check reads it" {
+	put a b
+	run -0 worker -q "$queue" --until-eof --health-check 'cat >>log' -- sh -c 'cat >>log' < <(seq 100000)
+	[ "$output" = "worker: warning: standard input has data, which is ignored; jobs come only from the queue, so the previous stage needs --forward" ]
+	[ "$(cat log)" = ab ]
+}
+
+@test "a time limit before the end of the input gives 1" {
+	mkfifo input
+	run -1 worker -q "$queue" --until-eof -W 2 -- true <>input
+	[[ $output == *"stopped before all jobs were done" ]]
+}
+
+@test "an input that cannot be read gives 74, a terminal 64, and a missing queue with --declare=passive 67" {
+	run -74 worker -q "$queue" --until-eof -- true <.
+	[[ $output == "worker: cannot read standard input: Is a directory"* ]]
+	run -64 on_terminal "worker -q $queue --until-eof -- true"
+	[[ $output == *"--until-eof waits for the end of a pipe, but standard input is a terminal; use --until-done"* ]]
+	run -67 worker -q "$queue.none" --until-eof --declare=passive -- true </dev/null
+}
