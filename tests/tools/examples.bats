@@ -364,13 +364,13 @@ start_webhook() {
 	mkdir readings
 	cd readings
 	alone /usr/bin/python3 "$tests/helpers/session.py" "$root/docs/recipes.md" 'into SQLite'
-	printf '%s\0' '{"id":3,"temp":1}' '{"id":4}' broken $'{"id":"it\'s \\"é\\"",\n\t"temp":2}' |
+	printf '%s\0' '{"id":3,"temp":1}' '{"id":4}' broken $'{"id":"it\x27s \\"é\\"",\n\t"temp":2}' |
 		work-publish -0 -q readings
 	receive -q readings --peek -J >batch.json
 	run ! sqlite3 -bail readings.db '.read load.sql' <batch.json
 	[ "$(sqlite3 readings.db 'SELECT count(*) FROM readings')" = 2 ]
 	HOME=$PWD/.. sh -c "$entry"
-	[ "$(sqlite3 readings.db 'SELECT id FROM readings ORDER BY id')" = $'1\n2\n3\nit\'s "é"' ]
+	[ "$(sqlite3 readings.db 'SELECT id FROM readings ORDER BY id')" = $'1\n2\n3\nit\x27s "é"' ]
 	[ "$(receive -q readings.dead --until-empty | LC_ALL=C sort)" = $'broken\n{"id":4}' ]
 	seq -f '{"id":%.0f,"temp":0}' 1200 | work-publish -l -q readings
 	HOME=$PWD/.. run -0 sh -c "$entry"
@@ -775,7 +775,8 @@ translated() { # COMMAND
 }
 
 @test "the first commands of README.md" {
-	mkdir empty && cd empty
+	mkdir empty
+	cd empty
 	awk '/^```/ && inside { exit } inside; /^```/ { inside = 1 }' "$root/README.md" >../recipe
 	for _ in 1 2; do
 		run -0 --separate-stderr timeout 60 sh -e ../recipe
