@@ -54,6 +54,16 @@ seen() { # N FORMAT
 	[ "$(seen 1 '%r %s %h' | grep -o '^app.log a {\|"severity":"error"')" = $'app.log a {\n"severity":"error"' ]
 }
 
+@test "the levels of logging libraries in a routing key give the severity, and leave the key as it is" {
+	listen receive_logs_topic '#'
+	for key in app.ERROR WARN app.FATAL TRACE; do emit_log_topic --timestamp none "$key" x; done
+	receive_logs_topic --syslog -q seen -c 4 --timeout 30 '#' >got
+	[ "$(cut -d ' ' -f 1 got | xargs)" = '<11>1 <12>1 <10>1 <15>1' ]
+	emit_log_topic -t shop app.FATAL x
+	[[ $(seen 1 '%r %{severity}') == 'app.FATAL critical' ]]
+	run -64 emit_log_topic -p FATAL x
+}
+
 @test "--syslog: lines of RFC 5424" {
 	listen receive_logs_topic '#'
 	emit_log_topic -p cron.err -t backup --id 17 --timestamp 1795417200 -H hostname=web1 --message-type RUN $'disk\nfull'

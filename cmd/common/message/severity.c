@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 /* See severity.h. */
 
+#include <stdbool.h>
 #include <string.h>
 
 #include "message/severity.h"
 
 enum { SEVERITIES = 8, NONE = -1 };
+enum { WORD_SIZE = 16 };	/* holds the longest name of a severity or facility */
 
 static const char *const severities[] = { "emergency", "alert", "critical", "error", "warning", "notice", "info",
     "debug", NULL };
@@ -54,17 +56,56 @@ severity_parse(const char *text, size_t len)
 	return facility != NONE && severity != NONE ? facility * SEVERITIES + severity : NONE;
 }
 
+/* Copies a word in ASCII lower case, whatever the locale.  A word that is too long to be a name becomes empty. */
+static size_t
+lower_word(char lower[WORD_SIZE], const char *word, size_t len)
+{
+	if (len > WORD_SIZE)
+		return 0;
+	for (size_t i = 0; i < len; i++) {
+		bool is_upper = word[i] >= 'A' && word[i] <= 'Z';
+
+		lower[i] = (char)(is_upper ? word[i] - 'A' + 'a' : word[i]);
+	}
+	return len;
+}
+
+static int
+facility_of_word(const char *word, size_t len)
+{
+	char lower[WORD_SIZE] = "";
+
+	len = lower_word(lower, word, len);
+	return find(facilities, lower, len);
+}
+
+/* Also knows the levels that logging libraries have beyond syslog's. */
+static int
+severity_of_word(const char *word, size_t len)
+{
+	static const char *const levels[] = { "fatal", "trace", NULL };
+	static const char *const meanings[] = { "critical", "debug" };
+	char lower[WORD_SIZE] = "";
+	int level;
+
+	len = lower_word(lower, word, len);
+	level = find(levels, lower, len);
+	if (level != NONE)
+		return find_severity(meanings[level], strlen(meanings[level]));
+	return find_severity(lower, len);
+}
+
 int
 severity_of_key(const char *key, size_t len)
 {
 	const char *dot = memchr(key, '.', len);
-	int facility = dot != NULL ? find(facilities, key, (size_t)(dot - key)) : NONE;
+	int facility = dot != NULL ? facility_of_word(key, (size_t)(dot - key)) : NONE;
 	size_t last = len;
 	int severity;
 
 	while (last > 0 && key[last - 1] != '.')
 		last--;
-	severity = find_severity(key + last, len - last);
+	severity = severity_of_word(key + last, len - last);
 	return (facility != NONE ? facility * SEVERITIES : SEVERITY_USER) +
 	    (severity != NONE ? severity : SEVERITY_USER_NOTICE % SEVERITIES);
 }

@@ -16,7 +16,10 @@ const char *severity_name(int priority);
 const char *severity_facility(int priority);
 /* "kern.critical" or, from users, "critical"; -1: neither. */
 int	severity_parse(const char *text, size_t len);
-/* What a routing key says of it: its first word may be a facility, its last one a severity. */
+/*
+ * What a routing key says of it: its first word may be a facility, its last one a severity.  Case is ignored, and
+ * "fatal" and "trace" mean critical and debug.
+ */
 int	severity_of_key(const char *key, size_t len);
 
 #endif

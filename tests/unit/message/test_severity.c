@@ -63,6 +63,20 @@ a_routing_key_says_what_it_can(void **state)
 	assert_int_equal(of_key(""), SEVERITY_USER_NOTICE);
 }
 
+static void
+a_routing_key_can_have_the_levels_of_logging_libraries(void **state)
+{
+	(void)state;
+	assert_int_equal(of_key("app.ERROR"), parsed("error"));
+	assert_int_equal(of_key("WARN"), parsed("warning"));
+	assert_int_equal(of_key("Kern.Info"), parsed("kern.info"));
+	assert_int_equal(of_key("app.FATAL"), parsed("critical"));
+	assert_int_equal(of_key("trace"), parsed("debug"));
+	assert_int_equal(of_key("app.ERROR_OF_A_LONG_KIND"), SEVERITY_USER_NOTICE);
+	assert_int_equal(parsed("ERROR"), -1);
+	assert_int_equal(parsed("fatal"), -1);
+}
+
 int
 main(void)
 {
@@ -70,6 +84,7 @@ main(void)
 		cmocka_unit_test(users_write_long_or_short_names),
 		cmocka_unit_test(each_priority_has_names),
 		cmocka_unit_test(a_routing_key_says_what_it_can),
+		cmocka_unit_test(a_routing_key_can_have_the_levels_of_logging_libraries),
 	};
 
 	return cmocka_run_group_tests_name("severity", tests, NULL, NULL);
