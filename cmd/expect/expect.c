@@ -55,6 +55,7 @@ check_exchange(struct watch *w)
 	bool needs_patterns = what->exact && routing_needs_patterns(&what->keys);
 	const char *glob = routing_find_glob(&what->keys);
 
+	w->routing = routing;
 	if (needs_patterns && routing == ROUTING_EXACT) {
 		result_fail(&w->result, EX_USAGE, "cannot watch '%s': a direct exchange has no patterns; "
 		    "name each routing key with -r", what->exchange);

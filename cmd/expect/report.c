@@ -21,6 +21,20 @@ report_command(struct watch *w)
 	result_fail(&w->result, EX_FEWER, "command failed with %s", end);
 }
 
+/* Without -r, the binding key is "#", which is no wildcard on a direct exchange. */
+static const char *
+explain_silent_exchange(const struct watch *w)
+{
+	bool has_keys = w->what->keys.count > 0;
+
+	if (!has_keys && w->routing == ROUTING_EXACT)
+		return "a direct exchange delivers only the routing keys that are named with -r";
+	if (!has_keys && w->routing == ROUTING_UNKNOWN)
+		return "if the exchange is direct, name the routing key with -r; "
+		    "if the message is sent straight to a queue, use -q QUEUE";
+	return "if it is sent straight to a queue, use -q QUEUE";
+}
+
 static void
 report_missing(struct watch *w)
 {
@@ -39,8 +53,8 @@ report_missing(struct watch *w)
 		result_fail(&w->result, EX_FEWER, "no new message arrived in queue '%s' within %g s%s",
 		    what->queue, secs, ignored);
 	else if (w->came == 0)
-		result_fail(&w->result, EX_FEWER, "no message arrived from exchange '%s'%s within %g s; "
-		    "if it is sent straight to a queue, use -q QUEUE", what->exchange, keys, secs);
+		result_fail(&w->result, EX_FEWER, "no message arrived from exchange '%s'%s within %g s; %s",
+		    what->exchange, keys, secs, explain_silent_exchange(w));
 	else if (w->fit == 0)
 		result_fail(&w->result, EX_FEWER, "%" PRIu64 " message%s arrived within %g s, but none matched%s; "
 		    "the nearest one:", w->came, plural(w->came), secs, ignored);

@@ -8,6 +8,7 @@
 #include "expect/drain.h"
 #include "expect/expect.h"
 #include "expect/result.h"
+#include "expect/routing.h"
 #include "expect/sighting.h"
 #include "loop/link.h"
 #include "match/hooks.h"
@@ -20,6 +21,7 @@ struct watch {
 	struct command	 command;
 	struct hooks	*judge;		/* NULL: none */
 	struct browser	*browser;	/* NULL: an exchange is watched */
+	enum routing	 routing;	/* of the watched exchange */
 	struct drain	 drain;
 	struct result	 result;	/* a reason in it ends the test */
 	int64_t		 deadline;	/* negative: the binding does not stand yet */

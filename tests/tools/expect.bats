@@ -83,6 +83,23 @@ while_it_lasts=6
 	[[ $output == *"no message arrived from exchange 'amq.topic' with routing key 'order.new' or 'paid.#' within 2 s"* ]]
 }
 
+# bats test_tags=slow
+@test "a direct exchange without -r is named as the reason that nothing came" {
+	exchange declare "$x.direct" direct
+	for name in amq.direct "$x.direct"; do
+		run -1 expect -W 0.5 -e "$name"
+		[[ ${lines[0]} == *' s; a direct exchange delivers only the routing keys that are named with -r' ]]
+	done
+	name=$(printf %0240d 0) # so long that the broker's refusal omits the type
+	exchange declare "$name" direct
+	run -1 expect -W 0.5 -e "$name"
+	[[ $output == *'if the exchange is direct, name the routing key with -r; if the message is sent straight to a queue, use -q QUEUE'* ]]
+	run -1 expect -W 0.5 -e amq.direct -r error
+	[[ ${lines[0]} == *'use -q QUEUE' ]]
+	run -0 expect -W 60 -e "$x.direct" -r error -- send -e "$x.direct" -r error 1
+	[ -z "$output" ]
+}
+
 # bats test_tags=core
 @test "nothing came: what was expected is shown" {
 	run -1 expect -W 0.5 -e "$x" --body-json .id=17 -H region=eu
