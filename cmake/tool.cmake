@@ -6,6 +6,7 @@ set(PROGRAM_PREFIX "" CACHE STRING "Put this before each installed name")
 # With a prefix: links under the plain names too, in LIBEXECDIR/rmq-tools for who puts that on the PATH,
 # and in BINDIR those that no package of Debian has.
 option(PLAIN_NAMES "Install the names without the prefix beside those with it" OFF)
+set(PLAIN_NAMES_DIR ${CMAKE_INSTALL_LIBEXECDIR}/rmq-tools)
 set(GREEDY_NAMES send receive worker move queue exchange spool expect fleet sandbox)
 # SELinux's tools own this name, so it has a prefix in every installation.  See also installed_prefix().
 set(PREFIXED_NAMES sandbox)
@@ -40,7 +41,8 @@ function(refuse_foreign_names)
   endforeach()
 endfunction()
 
-# Adds to what `rmq unpack` creates at `path` below a prefix: a file (f) with the text of `source`, or a link (l) to it.
+# Adds to what `rmq unpack` creates at `path` below a prefix: a file (f) with the text of `source`, a link (l) to it,
+# or another name (p) of the program `source`.
 function(bundle kind path source)
   set_property(GLOBAL APPEND PROPERTY BUNDLE ${kind} ${path} ${source})
   if(kind STREQUAL "f")
@@ -57,17 +59,20 @@ endfunction()
 # Symbolic links in `dir` under every one of the names, installed in `dest`.
 function(install_links dir dest target)
   file(MAKE_DIRECTORY ${dir})
+  set(kind l)
+  if(dest STREQUAL CMAKE_INSTALL_BINDIR OR dest STREQUAL PLAIN_NAMES_DIR)
+    set(kind p)
+  endif()
   foreach(link IN LISTS ARGN)
     file(CREATE_LINK ${target} ${dir}/${link} SYMBOLIC)
     install(FILES ${dir}/${link} DESTINATION ${dest})
-    bundle(l ${dest}/${link} ${target})
+    bundle(${kind} ${dest}/${link} ${target})
   endforeach()
 endfunction()
 
 function(install_plain_names tool)
-  set(folder ${CMAKE_INSTALL_LIBEXECDIR}/rmq-tools)
-  file(RELATIVE_PATH up /${folder} /${CMAKE_INSTALL_BINDIR})
-  install_links(${CMAKE_BINARY_DIR}/plain ${folder} ${up}/${PROGRAM_PREFIX}${tool} ${ARGV})
+  file(RELATIVE_PATH up /${PLAIN_NAMES_DIR} /${CMAKE_INSTALL_BINDIR})
+  install_links(${CMAKE_BINARY_DIR}/plain ${PLAIN_NAMES_DIR} ${up}/${PROGRAM_PREFIX}${tool} ${ARGV})
   list(REMOVE_ITEM ARGV ${GREEDY_NAMES})
   set_property(GLOBAL APPEND PROPERTY PLAIN_TOOL_NAMES ${ARGV})
   install_links(${CMAKE_BINARY_DIR}/plain-bin ${CMAKE_INSTALL_BINDIR} ${PROGRAM_PREFIX}${tool} ${ARGV})
@@ -100,7 +105,7 @@ function(add_tool tool)
     set_target_properties(${tool} PROPERTIES
       OUTPUT_NAME ${PROGRAM_PREFIX}${tool} RUNTIME_OUTPUT_DIRECTORY ${bin})
     install(TARGETS ${tool} DESTINATION ${CMAKE_INSTALL_BINDIR})
-    bundle(l ${CMAKE_INSTALL_BINDIR}/${PROGRAM_PREFIX}${tool} rmq)
+    bundle(p ${CMAKE_INSTALL_BINDIR}/${PROGRAM_PREFIX}${tool} rmq)
   endif()
 
   set(links ${names})

@@ -6,6 +6,7 @@
  * as it should be.  If none comes in time, it shows how the nearest one differs.
  */
 
+#include <string.h>
 #include <unistd.h>
 
 #include "connect/connect.h"
@@ -49,12 +50,46 @@ static const struct tool tool = {
 	.examples = { "@ -e orders --body-json .total=42 -- ./place-order" },
 };
 
+/* Every test has -e, -q or their long forms, whereas Tcl's expect has neither them nor any long option. */
+static bool
+may_be_meant_for_tcl(int argc, char *argv[])
+{
+	if (argc > 1 && argv[1][0] != '-')
+		return true;	/* a script, whose arguments follow */
+	for (int i = 1; i < argc && strcmp(argv[i], "--") != 0; i++) {
+		const char *word = argv[i];
+
+		if (word[0] == '-' && word[1] != '\0' && strchr("eq-", word[1]) != NULL)
+			return false;
+	}
+	return true;
+}
+
+static _Noreturn void
+fail_as_namesake(const char *text)
+{
+	tool_usage("%s; this is the expect of rmq-tools, not Tcl's", text);
+}
+
+/* Installed under its bare name, this program can hide Tcl's, so a usage error then says which one has run. */
+static void
+parse_arguments(int *argc, char ***argv)
+{
+	const char *path = *argc > 0 ? (*argv)[0] : "", *slash = strrchr(path, '/');
+	bool is_bare = strcmp(slash != NULL ? slash + 1 : path, "expect") == 0;
+
+	if (is_bare && may_be_meant_for_tcl(*argc, *argv))
+		tool_on_failure = fail_as_namesake;
+	tool_start(&tool, argc, argv);
+	if ((what.exchange == NULL) == (what.queue == NULL))
+		tool_usage("needs either an exchange or a queue: -e NAME or -q NAME");
+	tool_on_failure = NULL;
+}
+
 int
 main(int argc, char *argv[])
 {
-	tool_start(&tool, &argc, &argv);
-	if ((what.exchange == NULL) == (what.queue == NULL))
-		tool_usage("needs either an exchange or a queue: -e NAME or -q NAME");
+	parse_arguments(&argc, &argv);
 	if (what.exchange != NULL && *what.exchange == '\0')
 		tool_usage("cannot watch the default exchange; watch the queue with -q NAME");
 	if (what.queue != NULL && *what.queue == '\0')

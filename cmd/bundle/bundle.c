@@ -10,14 +10,18 @@
 #include <unistd.h>
 
 #include "bundle/bundle.h"
+#include "bundle/hidden.h"
+#include "tool/cmdline.h"
 #include "tool/save.h"
 #include "tool/tool.h"
 
 /* In a Markdown page, this mark precedes the name of the manual page that is generated from it. */
 #define MANUAL_MARK "<!-- man: "
 
+enum entry_kind { ENTRY_FILE = 'f', ENTRY_LINK = 'l', ENTRY_PROGRAM = 'p' };
+
 struct entry {
-	bool		 is_link;
+	enum entry_kind	 kind;
 	const char	*path;
 	const char	*text;		/* the file's contents, or the link's target */
 };
@@ -30,7 +34,7 @@ next_entry(struct entry *e)
 
 	if (*start == '\0')
 		return false;
-	*e = (struct entry){ *start == 'l', start + 1, strchr(start, '\0') + 1 };
+	*e = (struct entry){ (enum entry_kind)start[0], start + 1, strchr(start, '\0') + 1 };
 	return true;
 }
 
@@ -93,16 +97,71 @@ make_directories(char *path, size_t skip)
 	return made;
 }
 
+static bool
+links_to(const char *path, const char *target)
+{
+	char found[PATH_MAX];
+	ssize_t len = readlink(path, found, sizeof found);
+
+	return len == (ssize_t)strlen(target) && memcmp(found, target, (size_t)len) == 0;
+}
+
 /* Creates a symbolic link, unless it exists already.  Another file there may be another package's, and gives EEXIST. */
 static bool
 make_link(const char *path, const char *target)
 {
-	char old[PATH_MAX];
-	ssize_t len = readlink(path, old, sizeof old);
+	return links_to(path, target) || symlink(target, path) == 0;
+}
 
-	if (len == (ssize_t)strlen(target) && memcmp(old, target, (size_t)len) == 0)
-		return true;
-	return symlink(target, path) == 0;
+/* Renames a new link over an old one, so that a script that runs meanwhile always finds the name. */
+static bool
+replace_link(const char *path, const char *target)
+{
+	char draft[PATH_MAX + sizeof SAVE_DRAFT];
+
+	snprintf(draft, sizeof draft, "%s%s", path, SAVE_DRAFT);
+	return make_link(draft, target) && rename(draft, path) == 0;
+}
+
+/*
+ * Links a name to the rmq that lies beside `program', because that program's own name may belong to another package.
+ * A link to `program' is from an earlier installation, and is replaced.
+ */
+static bool
+link_to_rmq(const char *path, const char *program)
+{
+	const char *slash = strrchr(program, '/');
+	int folder_len = slash != NULL ? (int)(slash + 1 - program) : 0;
+	char rmq[PATH_MAX];
+
+	snprintf(rmq, sizeof rmq, "%.*srmq", folder_len, program);
+	if (strcmp(program, rmq) != 0 && links_to(path, program))
+		return replace_link(path, rmq);
+	return make_link(path, rmq);
+}
+
+static void
+warn_if_hiding(const char *link)
+{
+	char hidden[PATH_MAX];
+
+	if (hidden_find(link, hidden))
+		tool_warn("warning: %s hides %s; to keep using that program, run: rm %s", link, hidden,
+		    cmdline_word(link));
+}
+
+/* Sets errno on failure. */
+static bool
+create_entry(const struct entry *e, const char *path)
+{
+	if (e->kind == ENTRY_FILE)
+		return save_file(path, e->text, 0644);
+	if (e->kind == ENTRY_LINK)
+		return make_link(path, e->text);
+	if (!link_to_rmq(path, e->text))
+		return false;
+	warn_if_hiding(path);
+	return true;
 }
 
 int
@@ -116,8 +175,7 @@ bundle_unpack(const char *prefix)
 		tool_fail(EX_NOINPUT, "cannot link to %s: %s; copy this program there first", path, strerror(errno));
 	for (struct entry e = { 0 }; next_entry(&e);) {
 		join(path, prefix, e.path);
-		if (make_directories(path, strlen(prefix) + 1) &&
-		    (e.is_link ? make_link(path, e.text) : save_file(path, e.text, 0644)))
+		if (make_directories(path, strlen(prefix) + 1) && create_entry(&e, path))
 			continue;
 		if (errno != EEXIST)
 			tool_fail(EX_CANTCREAT, "cannot create %s: %s", path, strerror(errno));

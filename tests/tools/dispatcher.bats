@@ -237,6 +237,54 @@ install_copy() {
 	cmp 'my tools/share/fish/vendor_completions.d/rmq.fish' "$bin/../completions/rmq-tools.fish"
 }
 
+@test "rmq unpack links every name to rmq, also over the links of an earlier release" {
+	install_copy
+	echo theirs >"my tools/bin/${prefix}worker"
+	ln -s "${prefix}worker" "my tools/bin/${prefix}rpc-server"
+	run -73 ./link unpack 'my tools'
+	[ "$(find 'my tools/bin' -type l -exec readlink {} + | sort -u)" = rmq ]
+	rm "my tools/bin/${prefix}worker"
+	ln -sf "${prefix}work-publish" "my tools/bin/${prefix}new_task"
+	run -0 ./link unpack 'my tools'
+	[ -z "$output" ]
+	[ "$(find 'my tools/bin' -type l -exec readlink {} + | sort -u)" = rmq ]
+	ln -sf other "my tools/bin/${prefix}new_task"
+	run -73 ./link unpack 'my tools'
+	[ "$(readlink "my tools/bin/${prefix}new_task")" = other ]
+}
+
+@test "rmq unpack warns of each link that hides a program, and its remedy uncovers that program" {
+	local path="$PWD/earlier:$PWD/my tools/bin:$PWD/same:$PWD/later" name
+	install_copy
+	mkdir -p earlier "later/${prefix}move"
+	ln -s 'my tools/bin' same
+	for name in {earlier,later}/"${prefix}send" later/"$prefix"{expect,rpc_server}; do
+		printf '#!/bin/sh\necho theirs\n' | install /dev/stdin "$name"
+	done
+	touch "later/${prefix}queue"
+	run -0 env PATH="$path" ./link unpack 'my tools'
+	[ "${#lines[@]}" = 2 ]
+	[[ $output == *"warning: my tools/bin/${prefix}expect hides $PWD/later/${prefix}expect; "* ]]
+	[[ $output == *"; to keep using that program, run: rm 'my tools/bin/${prefix}expect'"* ]]
+	for name in "${lines[@]}"; do sh -c "${name#*run: }"; done
+	[ "$(env PATH="$path" "${prefix}expect") $(env PATH="$path" "${prefix}rpc_server")" = 'theirs theirs' ]
+	./link expect --version
+}
+
+@test "under its bare name, expect tells a user of Tcl's that it is another program" {
+	local words
+	for words in login.exp '-f login.exp' '-c spawn' '-- login.exp -e' 'login.exp -q' '-d login.exp' ''; do
+		# shellcheck disable=SC2086 # several words
+		run -64 expect $words
+		[[ ${#lines[@]} = 1 && $output == *"; this is the expect of rmq-tools, not Tcl's"* ]]
+	done
+	for words in 'rmq expect login.exp' 'expect -c many -e orders' 'expect --within 3 ./test'; do
+		# shellcheck disable=SC2086 # several words
+		run -64 $words
+		[[ $output != *Tcl* ]]
+	done
+}
+
 @test "the manual's command removes what rmq unpack created, and no file of another package" {
 	install_copy
 	echo theirs | tee 'my tools/bin/rmqadmin' >"my tools/bin/${prefix}expect"
