@@ -9,6 +9,7 @@
 #include "management/api.h"
 #include "management/lookup.h"
 #include "management/text.h"
+#include "message/name.h"
 #include "order/order.h"
 #include "queue/pattern.h"
 #include "queue/queue.h"
@@ -201,10 +202,14 @@ is_outdated(const struct statistics *s, const struct verdict_queue *q)
 static void
 add_statistics(struct verdict_queue *q)
 {
-	struct statistics s = statistics_fetch(q->name);
+	char name[NAME_BYTES + 1];
+	struct statistics s;
 
+	strlcpy(name, q->name, sizeof name);	/* the output keeps the name as it was given */
+	name_strip(name);
+	s = statistics_fetch(name);
 	if (q->denied || is_limited(VERDICT_UNACKED) || is_outdated(&s, q))
-		statistics_ask_all(&s, q->name, true);
+		statistics_ask_all(&s, name, true);
 	if (statistics_missed_live(&s))
 		verdict.not_live++;
 	q->asked_api = true;

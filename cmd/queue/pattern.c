@@ -10,6 +10,7 @@
 #include "management/lookup.h"
 #include "management/pages.h"
 #include "management/text.h"
+#include "message/name.h"
 #include "queue/pattern.h"
 #include "tool/tool.h"
 
@@ -104,8 +105,11 @@ pattern_select(struct order_session *s, char **operands, struct selection *selec
 	json_decref(selection->matches);
 	selection->matches = text_check(json_object());
 	selection->count = 0;
-	for (char **operand = operands; *operand != NULL; operand++)
+	for (char **operand = operands; *operand != NULL; operand++) {
+		if (strpbrk(*operand, PATTERN_CHARACTERS) != NULL)
+			name_strip(*operand);
 		record(selection, *operand);
+	}
 	for (; *operands != NULL; operands++) {
 		enum operand kind = classify(s, *operands);
 

@@ -9,6 +9,7 @@
 #include "connect/causes.h"
 #include "loop/status.h"
 #include "management/api.h"
+#include "message/name.h"
 #include "order/order.h"
 #include "output/progress.h"
 #include "queue/drain.h"
@@ -223,6 +224,8 @@ queue_wait(char **operands)
 
 	drained = drained || done;
 	check_operands(name);
+	if (name != NULL)
+		name_strip(operands[0]);
 	order_prepare(&s, "queue", queue_wait_is_ping ? LINK_ONE_SHOT : MINUTE);
 	s.config.advice.refused = CAUSES_ADVICE;
 	s.config.orders_need_permission = !done;	/* which may do without that for retry queues */

@@ -16,6 +16,19 @@ setup() {
 	export AMQP_MANAGEMENT_URL no_proxy='*'
 }
 
+@test "the management API is asked for a name without its carriage return, as the warning says" {
+	local used="so '$q' is used" cr=$'\r'
+	queue declare --queue-type classic "$q"
+	run -0 queue wait --done "$q$cr"
+	[[ $output == *"$used"* ]]
+	run -0 queue check -W 60 --max-unacked 0 "$q$cr"
+	[[ $output == *"$used"*'QUEUE OK'*'unacked 0'* ]]
+	run -0 queue info "$q$cr"
+	[[ $output == *"$used"*"$q, "*classic* && $output != *'\r'* ]]
+	run -0 --separate-stderr queue stat "[q]${q#q}$cr"
+	[ "$output" = "$q 0 0" ]
+}
+
 # One job fails so many times, and the wait must outlast its last attempt.
 outlasts_retries() { # FAILURES JOB-SECS WORKER-OPTION...
 	local options=(-q "$q" --attempts 99 --hold 0 "${@:3}")

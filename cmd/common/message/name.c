@@ -78,6 +78,17 @@ name_warn_stripped(const char *name)
 	warn_of_invisible_bytes(name, strlen(name), true);
 }
 
+void
+name_strip(char *name)
+{
+	char *to = name;
+
+	for (const char *from = name; *from != '\0'; from++)
+		if (*from != '\r' && *from != '\n')
+			*to++ = *from;
+	*to = '\0';
+}
+
 const char *
 name_set_stripped(const struct opt *o, char *arg)
 {

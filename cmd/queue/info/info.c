@@ -10,6 +10,7 @@
 #include "management/api.h"
 #include "management/lookup.h"
 #include "management/text.h"
+#include "message/name.h"
 #include "message/retry_name.h"
 #include "order/order.h"
 #include "queue/info/objects.h"
@@ -302,6 +303,7 @@ queue_info(char **operands)
 	struct order_session s;
 	struct rmq_event e;
 
+	name_strip(operands[0]);
 	if (*name == '\0')
 		tool_usage("a queue needs a name");
 	order_open(&s, "queue", LINK_ONE_SHOT);
