@@ -29,6 +29,11 @@ declare_mortal() {
 }
 
 # bats test_tags=slow
+@test "--help shows how to select by the body, and how to change it" {
+	run -0 move --help
+	[[ $output == *"'body~*TEXT*'"* && $output == *--transform=COMMAND* ]]
+}
+
 @test "wrong operands and options" {
 	run -64 move
 	[[ $output == *'needs the name of a queue'* ]]

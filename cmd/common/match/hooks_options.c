@@ -15,15 +15,17 @@ static opt_set set_command;
 static const char blanks[] = " \t\r\n";
 static struct hooks_config config = { .timeout_ms = 30000 };
 
-const struct opt opt_hooks[] = {
-	{ .help = "Commands that select or transform" },
-	{ 0, "judge", "COMMAND", set_command, &config.judge,
-	    "only messages for which COMMAND, given the body, exits with 0; status 1 excludes a message" },
-	{ 0, "transform", "COMMAND", set_command, &config.transform, "pipe each body through COMMAND" },
-	{ 0, "command-timeout", "SECS", opt_seconds, &config.timeout_ms,
-	    "time limit for one run of --judge or --transform (default: 30)", .min = 1, .max = INT64_MAX },
-	{ 0 }
-};
+#define HOOKS(transform_is_common) \
+	{ .help = "Commands that select or transform" }, \
+	{ 0, "judge", "COMMAND", set_command, &config.judge, \
+	    "only messages for which COMMAND, given the body, exits with 0; status 1 excludes a message" }, \
+	{ 0, "transform", "COMMAND", set_command, &config.transform, "pipe each body through COMMAND", \
+	    .common = (transform_is_common) }, \
+	{ 0, "command-timeout", "SECS", opt_seconds, &config.timeout_ms, \
+	    "time limit for one run of --judge or --transform (default: 30)", .min = 1, .max = INT64_MAX }
+
+const struct opt opt_hooks[] = { HOOKS(false), { 0 } };
+const struct opt opt_hooks_of_move[] = { HOOKS(true), { 0 } };
 
 const struct hooks_config *
 hooks_options(void)
