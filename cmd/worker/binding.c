@@ -69,7 +69,8 @@ binding_choose(const struct rmq_config *config, const struct opt_list *queues)
 	if (*tap.exchange == '\0')
 		tool_usage("the default exchange takes no bindings; use -q QUEUE without -e");
 	if (queues->count > 1)
-		tool_usage("--exchange binds one queue; bind several with: queue bind QUEUE EXCHANGE KEY");
+		tool_usage("--exchange binds one queue; for several, omit -e and -r, after: "
+		    "queue bind QUEUE EXCHANGE KEY");
 	if (queues->count == 0)
 		check_temporary();
 	tap.queue = queues->count > 0 ? queues->items[0] : NULL;
@@ -79,7 +80,7 @@ binding_choose(const struct rmq_config *config, const struct opt_list *queues)
 		find_type(config);
 	tap_check(&tap);
 	if (tap.kind == TAP_HEADERS)
-		tool_usage("a headers exchange ignores keys; use -q QUEUE without -e, after: queue bind QUEUE %s "
-		    "NAME=VALUE", cmdline_word(tap.exchange));
+		tool_usage("a headers exchange ignores keys; use -q QUEUE without -e and -r, after: "
+		    "queue bind QUEUE %s --arg NAME=VALUE", cmdline_word(tap.exchange));
 	return &tap;
 }

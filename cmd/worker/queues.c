@@ -72,7 +72,8 @@ warn_if_recreated(struct worker_queue *q)
 	q->created = false;
 	tool_warn("warning: queue '%s' was missing, and is created without a dead-letter exchange: messages that "
 	    "expire or overflow will not reach '%s.dead'%s", q->name, q->name,
-	    policy_wants_queues() ? "" : "; delete it and run worker --setup with the same options");
+	    policy_wants_queues() ? "" :
+	    "; once it is empty, delete it and run worker --setup with the same options");
 }
 
 void

@@ -566,7 +566,7 @@ worker: cannot run ./job: Permission denied" ]
 	drop "$queue"
 	spawn w worker -q "$queue" true
 	await_log "warning: queue '$queue' was missing, and is created without a dead-letter exchange: messages that \
-expire or overflow will not reach '$queue.dead'; delete it and run worker --setup with the same options$" w.err
+expire or overflow will not reach '$queue.dead'; once it is empty, delete it and run worker --setup with the same options$" w.err
 	await_consumers 10 1 "$queue"
 	[ -n "$VHOST" ] || return 0
 	kill -STOP "$w_pid"

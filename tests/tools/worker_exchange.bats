@@ -80,8 +80,8 @@ delete_unused() { await_consumers 60 0 "$1" && drop "$1"; } # QUEUE
 		--setup -r key|--routing-key needs --exchange
 		--type topic cat|--type needs --exchange
 		-e '' cat|the default exchange takes no bindings; use -q QUEUE without -e
-		-e amq.fanout -q $name -q b cat|--exchange binds one queue; bind several with: queue bind QUEUE EXCHANGE KEY
-		-e $name cat|a headers exchange ignores keys; use -q QUEUE without -e, after: queue bind QUEUE $name NAME=VALUE
+		-e amq.fanout -q $name -q b cat|--exchange binds one queue; for several, omit -e and -r, after: queue bind QUEUE EXCHANGE KEY
+		-e $name cat|a headers exchange ignores keys; use -q QUEUE without -e and -r, after: queue bind QUEUE $name --arg NAME=VALUE
 		-e amq.match -q $name -r a=b --setup|queue bind QUEUE amq.match
 		-e amq.fanout --setup|--setup needs a queue that outlives the worker: name one with -q
 		-e amq.fanout --attempts 2 cat|--attempts needs a queue that outlives
