@@ -368,6 +368,32 @@ send_records() { # RECORD...
 	sh recipe
 }
 
+@test "a queue is not replaced if its dead-letter queue cannot be declared" {
+	drop ledger ledger.tmp
+	send -q ledger kept
+	take 'replace ledger ledger.tmp'
+	fails_with rmq 'queue declare --if-missing'
+	run -67 queue stat ledger.tmp
+	[ "$(drain ledger)" = kept ]
+}
+
+@test "the test with a stand-in fails if the stand-in does not start, even beside the real service" {
+	take 'rmq rpc-server -q prices'
+	script checkout 'echo "{\"sku\": \"A17\"}" >requests.json'
+	spawn service rpc-server -q prices -- cat
+	fails_with rmq rpc-server
+}
+
+@test "moving the messages that match a glob can be repeated" {
+	drop mail mail.parked
+	printf 'invoice %s\n' m1 m3 | send -l -q mail
+	take 'body~invoice'
+	fails_with rmq queue
+	sh recipe
+	sh recipe
+	[ "$(drain mail), $(drain mail.parked)" = 'invoice m1, invoice m3' ]
+}
+
 @test "forwarding the journal fails if journalctl does" {
 	take 'journalctl -f'
 	replace /usr/share/doc/rmq-tools "$docs/.."
