@@ -226,6 +226,19 @@ results_check_deleted(struct worker *w)
 		    "with copytruncate");
 }
 
+/* A command may ignore its write errors, so its status 0 is believed only if its output file still has room. */
+static bool
+fail_if_cut(struct task *t)
+{
+	bool succeeded = t->result.code == 0 && t->result.reason == REASON_NONE;
+
+	if (!succeeded || t->output.file == -1 || (t->result.error = output_file_probe(t->output.file)) == 0)
+		return false;
+	t->result.reason = REASON_OUTPUT_CUT;
+	task_close_output_file(t);
+	return true;
+}
+
 bool
 results_ended(struct worker *w, struct task *t)
 {
@@ -235,7 +248,7 @@ results_ended(struct worker *w, struct task *t)
 		(void)pipe_drained(t->errors);
 		output_io(&w->err, 0);
 	}
-	if (task_publishes_output(t) || w->output == OUTPUT_OURS)
+	if (fail_if_cut(t) || task_publishes_output(t) || w->output == OUTPUT_OURS)
 		return true;
 	if (w->output == OUTPUT_LINES)
 		add_rest_of_lines(w, t);

@@ -13,6 +13,14 @@
 #include "worker/job/output_file.h"
 #include "worker/job/result.h"
 
+const char *
+output_file_folder(void)
+{
+	const char *folder = getenv("TMPDIR");
+
+	return folder != NULL && *folder != '\0' ? folder : "/tmp";
+}
+
 /*
  * The file is in memory only if the folder is unusable.  It is append-only, because a command may open its standard
  * output a second time, as /dev/stdout.
@@ -20,11 +28,10 @@
 int
 output_file_open(void)
 {
-	const char *folder = getenv("TMPDIR");
 	char path[512];
 	int fd = -1, n;
 
-	n = snprintf(path, sizeof path, "%s/worker.XXXXXX", folder != NULL && *folder != '\0' ? folder : "/tmp");
+	n = snprintf(path, sizeof path, "%s/worker.XXXXXX", output_file_folder());
 	if (n < (int)sizeof path && (fd = mkstemp(path)) != -1)
 		unlink(path);
 	else
@@ -34,6 +41,16 @@ output_file_open(void)
 		fcntl(fd, F_SETFL, O_RDWR | O_APPEND);
 	}
 	return fd;
+}
+
+int
+output_file_probe(int file)
+{
+	struct stat st;
+
+	if (fstat(file, &st) == -1 || pwrite(file, "", 1, st.st_size) == -1 || ftruncate(file, st.st_size) == -1)
+		return errno;
+	return 0;
 }
 
 bool

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "worker/job/output_file.h"
 #include "worker/job/result.h"
 
 struct result
@@ -38,6 +39,9 @@ result_explain(struct result result, int64_t timeout_ms, char *text, size_t size
 	result_describe(result, how, sizeof how);
 	if (result.reason == REASON_NONE || result.reason == REASON_OUTPUT_LIMIT || result.reason == REASON_PARAMETER)
 		snprintf(text, size, "%s", how);
+	else if (result.reason == REASON_OUTPUT_CUT)
+		snprintf(text, size, "cannot store its output in '%.200s': %s", output_file_folder(),
+		    strerror(result.error));
 	else if (result.reason == REASON_NO_ANSWER)
 		snprintf(text, size, "handler ended with %s without answering", how);
 	else if (result.reason == REASON_PROTOCOL)

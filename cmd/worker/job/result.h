@@ -8,6 +8,7 @@
 #include <stdint.h>
 
 enum { RESULT_MAX_OUTPUT = 128 << 20 };	/* bytes of an output that is published */
+enum { RESULT_TEXT = 320 };		/* room for any text of result_explain() */
 #define RESULT_TOO_LONG "the output is longer than 128 MiB"
 
 enum result_kind {
@@ -24,6 +25,7 @@ enum result_reason {
 	REASON_TIMEOUT,
 	REASON_CANCELLED,
 	REASON_OUTPUT_LIMIT,	/* the job's output exceeded RESULT_MAX_OUTPUT */
+	REASON_OUTPUT_CUT,	/* the job's output file could take no more, so some output may be missing */
 	REASON_PARAMETER,	/* a field of --env is unusable */
 	REASON_NO_ANSWER,	/* a resident handler ended without answering */
 	REASON_PROTOCOL		/* a resident handler sent something other than a valid answer */
@@ -33,13 +35,14 @@ struct result {
 	enum result_kind	 kind;
 	int			 code;
 	enum result_reason	 reason;
+	int			 error;		/* the errno value of REASON_OUTPUT_CUT */
 };
 
 struct result	result_of_wait(int wait_status, enum result_reason reason);
 bool		result_has_status(struct result result);
 /* Writes a text such as "exit status 3", "signal 9 (Killed)" or "status 3". */
 void		result_describe(struct result result, char *text, size_t size);
-/* Like result_describe(), but names a timeout or a missing or invalid answer if that ended the attempt. */
+/* Like result_describe(), but names a timeout, a cut output, or a missing or invalid answer if that is the cause. */
 void		result_explain(struct result result, int64_t timeout_ms, char *text, size_t size);
 
 #endif

@@ -13,6 +13,8 @@
 #include "tool/memory.h"
 #include "worker/job/tasks.h"
 
+static const struct task_output no_output = { .file = -1, .closed_size = -1 };
+
 struct task *
 task_new(const struct rmq_delivery *d)
 {
@@ -20,7 +22,7 @@ task_new(const struct rmq_delivery *d)
 
 	if ((t = calloc(1, sizeof *t)) == NULL)
 		return NULL;
-	t->output.file = -1;
+	t->output = no_output;
 	t->tag = d->tag;
 	t->owned = true;
 	t->fate = FATE_REQUEUE;
@@ -69,6 +71,16 @@ task_forget_record(struct task *t)
 }
 
 void
+task_close_output_file(struct task *t)
+{
+	if (t->output.file == -1)
+		return;
+	t->output.closed_size = task_output_size(t);
+	close(t->output.file);
+	t->output.file = -1;
+}
+
+void
 task_release_output(struct task *t)
 {
 	if (t->output.pipe != NULL)
@@ -78,7 +90,7 @@ task_release_output(struct task *t)
 	rmq_buffer_free(&t->output.text);
 	parts_free(t->output.parts);
 	lines_free(&t->output.lines);
-	t->output = (struct task_output){ .file = -1 };
+	t->output = no_output;
 }
 
 void
@@ -119,5 +131,7 @@ task_output_size(const struct task *t)
 		return (int64_t)t->output.text.len;
 	if (t->output.pipe != NULL)
 		return (int64_t)t->output.pipe->received;
-	return t->output.file != -1 && fstat(t->output.file, &st) == 0 ? st.st_size : -1;
+	if (t->output.file == -1)
+		return t->output.closed_size;
+	return fstat(t->output.file, &st) == 0 ? st.st_size : -1;
 }

@@ -80,6 +80,7 @@ struct failure {
 struct task_output {
 	struct command_pipe	*pipe;	/* NULL: none */
 	int		 file;		/* see worker/results.h; -1: none */
+	int64_t		 closed_size;	/* of the file, if task_close_output_file() has closed it; -1: it has not */
 	struct rmq_buffer text;		/* instead of these: the text of a resident handler's answer */
 	struct parts	*parts;		/* holds the file's contents or the text once forwarding has begun; or NULL */
 	struct lines	 lines;		/* of the file */
@@ -159,6 +160,7 @@ bool		 task_keep(struct task *, const struct rmq_delivery *);		/* for longer tha
 void		 task_set_input_size(struct task *t, size_t size);
 const char	*task_called(const struct task *);	/* in a line for people; good until the next one */
 void		 task_forget_record(struct task *);
+void		 task_close_output_file(struct task *t);	/* frees its room in the temporary folder */
 void		 task_release_output(struct task *);
 /* Stops tracking the task's copy, reply or forwarded output, which may still arrive. */
 void		 task_cancel_outgoing(struct task *t);

@@ -40,11 +40,13 @@ conclude(struct outcomes *o, struct task *t)
 static void
 note_failure(struct outcomes *o, struct task *t)
 {
-	char how[96];
+	char how[RESULT_TEXT];
 
 	result_explain(t->result, policy_options.job_timeout, how, sizeof how);
 	outcome_note_error(o, how, t->errors != NULL && t->failure.said == NULL ?
 	    (struct rmq_bytes){ t->errors->tail.len, t->errors->tail.text } : rmq_bytes(t->failure.said));
+	if (t->reply == NULL)
+		task_close_output_file(t);	/* a runaway output must not fill the folder until the retry */
 	o->unsuccessful++;
 	t->failure_number = health_job_failed(&o->health);
 }

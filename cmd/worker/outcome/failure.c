@@ -289,7 +289,7 @@ describe(const struct task *t, const char *verb, const char *why)
 {
 	static char text[TASK_CALLED_SIZE + 600];
 	const struct rmq_buffer *answer = &t->output.text;
-	char how[100 + MAX_SHOWN];
+	char how[RESULT_TEXT + MAX_SHOWN];
 
 	result_explain(t->result, policy_options.job_timeout, how, sizeof how);
 	if (answer->len > 0)
@@ -359,15 +359,31 @@ fail_task(struct outcomes *o, struct task *t, const char *why, int64_t now)
 	carry_out(o, t, d, now);
 }
 
+/* Like describe(), for a batch.  If its command has not run, `why' is only the text of an errno value. */
+static const char *
+describe_batch(const struct task *t, const char *why)
+{
+	static char text[RESULT_TEXT + 600];
+	char how[64] = "a timeout";
+
+	if (t->result.reason == REASON_NONE)
+		result_describe(t->result, how, sizeof how);
+	if (t->result.reason == REASON_OUTPUT_CUT)
+		result_explain(t->result, policy_options.job_timeout, text, sizeof text);
+	else if (why != NULL && t->result.kind != RESULT_NONE)
+		strlcpy(text, why, sizeof text);
+	else
+		snprintf(text, sizeof text, "command failed with %s", why != NULL ? why : how);
+	return text;
+}
+
 static void
 fail_batch(struct outcomes *o, struct task *t, struct disposition d, const char *why)
 {
 	const char *next = shutdown_requested(o->shutdown) ? "they go back to their queue" : "trying them one by one";
-	char how[64] = "a timeout";
+	const char *cause = describe_batch(t, why);
 	size_t n = 0;
 
-	if (t->result.reason == REASON_NONE)
-		result_describe(t->result, how, sizeof how);
 	o->counters->failed++;
 	for (struct task *rest; t != NULL; t = rest, n++) {
 		if ((rest = schedule_unjoin(t)) != NULL)
@@ -376,8 +392,7 @@ fail_batch(struct outcomes *o, struct task *t, struct disposition d, const char 
 			t->failure.last = time(NULL);
 		carry_out(o, t, d, rmq_now());
 	}
-	tool_warn("batch of %zu messages: command failed with %s; %s", n, why != NULL ? why : how,
-	    d.uses == USES_EXCUSE ? excused : next);
+	tool_warn("batch of %zu messages: %s; %s", n, cause, d.uses == USES_EXCUSE ? excused : next);
 }
 
 void

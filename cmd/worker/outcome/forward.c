@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "loop/status.h"
 #include "tool/hint.h"
@@ -41,6 +40,7 @@ forward_refuse(struct outcomes *o, struct task *t, const char *cause)
 	snprintf(why, sizeof why, "cannot forward its output: %s", cause);
 	outcome_note_error(o, why, rmq_bytes(""));
 	task_cancel_outgoing(t);
+	task_close_output_file(t);
 	for (struct task *member = t; member != NULL; member = member->joined)
 		member->result = refused;
 	if (would_repeat_forever(t, action)) {
@@ -161,8 +161,7 @@ load_output(const struct downstream *target, struct task *t, struct rmq_error *e
 	if (output->file != -1) {
 		if (!output_file_read(output->file, &output->text, e))
 			return false;
-		close(output->file);
-		output->file = -1;
+		task_close_output_file(t);
 	}
 	output->parts = parts_new(t, &output->text, target->config.by_line);
 	return true;

@@ -120,7 +120,14 @@ reply_with_error(struct outcomes *o, struct task *t, const char *error)
 	schedule_move(o->schedule, t, TASK_REPLYING);
 }
 
-/* A job that timed out or gave no answer is reported as failed, whatever its status. */
+static void
+explain_error(struct task *t)
+{
+	result_explain(t->result, policy_options.job_timeout, t->reply->error, sizeof t->reply->error);
+	tool_warn("%s: %s; replying with the error", task_called(t), t->reply->error);
+}
+
+/* A job that timed out, gave no answer or may have lost output is reported as failed, whatever its status. */
 void
 reply_with_result(struct outcomes *o, struct task *t)
 {
@@ -132,13 +139,15 @@ reply_with_result(struct outcomes *o, struct task *t)
 	if (t->result.reason == REASON_OUTPUT_LIMIT) {
 		/* read_body() fails later, and supplies the error text. */
 		r->outcome = (struct outcome){ .status = -1 };
+	} else if (t->result.reason == REASON_OUTPUT_CUT) {
+		r->outcome = (struct outcome){ .status = -1 };
+		explain_error(t);
 	} else if (t->result.reason != REASON_NONE && t->result.kind != RESULT_REFUSED) {
 		if (t->result.reason == REASON_NO_ANSWER && t->result.code == 0)
 			r->outcome.status = -1;
 		else if (t->result.reason != REASON_NO_ANSWER && r->outcome.signal == 0)
 			r->outcome = (struct outcome){ .status = -1, .signal = SIGTERM };
-		result_explain(t->result, policy_options.job_timeout, r->error, sizeof r->error);
-		tool_warn("%s: %s; replying with the error", task_called(t), r->error);
+		explain_error(t);
 	} else if (t->result.kind == RESULT_REFUSED) {
 		strlcpy(r->error, task_refusal(t), sizeof r->error);
 		tool_warn("%s: not run: %s; replying with the error", task_called(t), r->error);

@@ -36,14 +36,15 @@ set_number(struct copy *c, const char *name, enum rmq_type type, int64_t number)
 	c->good = c->good && rmq_table_set_integer(c->headers, name, type, number, c->error);
 }
 
-/* Names the timeout in x-last-error, because the signal that ended the command does not show it. */
+/* Names a timeout or a cut output in x-last-error, because the command's signal or status does not show it. */
 static void
-set_timeout_error(struct copy *c, struct result result, const char *said)
+set_explained_error(struct copy *c, struct result result, const char *said)
 {
-	char why[64], text[sizeof why + TAIL_SIZE + 32];
+	const char *option = result.reason == REASON_TIMEOUT ? " (--job-timeout)" : "";
+	char why[RESULT_TEXT], text[sizeof why + TAIL_SIZE + 32];
 
 	result_explain(result, policy_options.job_timeout, why, sizeof why);
-	snprintf(text, sizeof text, "%s (--job-timeout)%s%s", why, said != NULL ? "\\n" : "", said != NULL ? said : "");
+	snprintf(text, sizeof text, "%s%s%s%s", why, option, said != NULL ? "\\n" : "", said != NULL ? said : "");
 	set(c, "x-last-error", RMQ_STRING, text);
 }
 
@@ -54,8 +55,8 @@ set_end(struct copy *c, struct result result, const struct failure *f)
 		set_number(c, "x-last-signal", RMQ_INT32, result.code);
 	else if (result_has_status(result))
 		set_number(c, "x-last-exit", RMQ_INT32, result.code);
-	if (result.reason == REASON_TIMEOUT)
-		set_timeout_error(c, result, f->said);
+	if (result.reason == REASON_TIMEOUT || result.reason == REASON_OUTPUT_CUT)
+		set_explained_error(c, result, f->said);
 	else if (f->said != NULL)
 		set(c, "x-last-error", RMQ_STRING, f->said);
 	if (f->delay == POLICY_DEAD)

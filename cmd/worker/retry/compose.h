@@ -9,7 +9,7 @@
  *	x-paused-at			when the circuit breaker opened, if it is left to another worker
  *	x-first-failed-at, x-last-failed-at
  *	x-last-exit or x-last-signal	how the command ended
- *	x-last-error			the time limit, if it exceeded that; the end of its standard error
+ *	x-last-error			an exceeded time limit or a cut output; the end of its standard error
  *	x-dead-reason			attempts, exit or timeout; only in QUEUE.dead
  *	x-origin-user-id, x-origin-expiration
  *					the original's properties that the copy must not have
