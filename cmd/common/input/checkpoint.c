@@ -7,16 +7,21 @@
 #include <errno.h>
 #include <jansson.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "input/checkpoint.h"
+#include "input/source.h"
 #include "tool/tool.h"
 
-#define KEYS "s:I, s:I, s:I, s:I, s:I, s:I, s:s, s:s, s?I, s?b"	/* of both kinds, for json_unpack() */
+#define KEYS "s:I, s:I, s:I, s:I, s:I, s:I, s:s, s:s, s?I, s?b, s?s"	/* of both kinds, for json_unpack() */
 #define BATCH_KEYS "s:I, s?s"
 
 enum { HEAD = CHECKPOINT_HEAD, TAIL = 64, PAUSE = 1000 };	/* bytes, bytes, ms */
+enum { CRC_DIGITS = 8 };
+
+static const char digits[] = "0123456789abcdef";
 
 /* The keys differ, so that no release mistakes a batch's checkpoint for a sender's. */
 static const char *const version_keys[] = { [CHECKPOINT_SENDER] = "version", [CHECKPOINT_BATCH] = "batch_version" };
@@ -26,6 +31,7 @@ struct saved {
 	json_int_t	 lines;		/* absent, like in_array, while each line is one record */
 	int		 in_array;
 	const char	*head, *tail;	/* hexadecimal; up to the size, and to the offset */
+	const char	*crc;		/* hexadecimal; absent up to release 0.18.0, and beyond CHECKSUM_MAX_LEN */
 	/* Only in a batch's checkpoint. */
 	json_int_t	 failed;
 	const char	*reply_queue;	/* may be absent */
@@ -39,7 +45,7 @@ is_uuid(const char *text)
 	if (strlen(text) != CHECKPOINT_UUID_LEN)
 		return false;
 	for (size_t i = 0; i < CHECKPOINT_UUID_LEN; i++) {
-		const char *allowed = pattern[i] == 'x' ? "0123456789abcdef" : "-";
+		const char *allowed = pattern[i] == 'x' ? digits : "-";
 
 		if (strchr(allowed, text[i]) == NULL)
 			return false;
@@ -48,9 +54,14 @@ is_uuid(const char *text)
 }
 
 static bool
+is_crc(const char *text)
+{
+	return strlen(text) == CRC_DIGITS && strspn(text, digits) == CRC_DIGITS;
+}
+
+static bool
 read_hex(const struct input *in, size_t len, uint64_t at, char *hex)
 {
-	static const char digits[] = "0123456789abcdef";
 	unsigned char bytes[HEAD];
 	ssize_t n = pread(in->fd, bytes, len, (off_t)at);
 
@@ -78,7 +89,7 @@ take_state(const struct checkpoint *c, json_t *json, struct saved *s)
 	if (json_unpack_ex(json, &e, JSON_STRICT, keys,
 	    version_keys[c->kind], &s->version, "device", &s->device, "inode", &s->inode, "size", &s->size,
 	    "offset", &s->offset, "records", &s->records, "head", &s->head, "tail", &s->tail, "lines", &s->lines,
-	    "in_array", &s->in_array, "failed", &s->failed, "reply_queue", &s->reply_queue) == -1)
+	    "in_array", &s->in_array, "crc32", &s->crc, "failed", &s->failed, "reply_queue", &s->reply_queue) == -1)
 		state_refuse(&c->state, "the checkpoint is damaged: %s", e.text);
 	if (s->version != 1)
 		state_refuse(&c->state, "its format version is unknown; upgrade rmq-tools");
@@ -88,38 +99,110 @@ take_state(const struct checkpoint *c, json_t *json, struct saved *s)
 	if (strlen(s->head) != 2 * (size_t)(s->size < HEAD ? s->size : HEAD) ||
 	    strlen(s->tail) != 2 * (size_t)(s->offset < TAIL ? s->offset : TAIL))
 		state_refuse(&c->state, "the checkpoint is damaged: its content samples have the wrong length");
+	if (s->crc != NULL && !is_crc(s->crc))
+		state_refuse(&c->state, "the checkpoint is damaged: its checksum is not eight hexadecimal digits");
 	if (s->reply_queue != NULL && !is_uuid(s->reply_queue))
 		state_refuse(&c->state, "the checkpoint is damaged: its reply queue is not a UUID");
 }
 
-static void
-check_sample(const struct checkpoint *c, const char *sample, uint64_t at)
+static _Noreturn void
+fail_to_read(const struct input *in)
+{
+	tool_fail(EX_IOERR, "cannot read '%s': %s", in->name, strerror(errno));
+}
+
+static bool
+has_sample(const struct input *in, const char *sample, uint64_t at)
 {
 	char hex[2 * HEAD + 1];
 
-	if (!read_hex(c->in, strlen(sample) / 2, at, hex))
-		tool_fail(EX_IOERR, "cannot read '%s': %s", c->in->name, strerror(errno));
-	if (strcmp(hex, sample) != 0)
-		state_refuse(&c->state, "the file's content has changed; delete the checkpoint to start over");
+	if (!read_hex(in, strlen(sample) / 2, at, hex))
+		fail_to_read(in);
+	return strcmp(hex, sample) == 0;
+}
+
+/* Also sets c->checksum, so that a checkpoint that has none gains one at the next save. */
+static bool
+has_same_content(struct checkpoint *c, const struct saved *s)
+{
+	uint64_t offset = (uint64_t)s->offset;
+
+	if (!has_sample(c->in, s->head, 0) || !has_sample(c->in, s->tail, offset - strlen(s->tail) / 2))
+		return false;
+	if (offset > CHECKSUM_MAX_LEN)
+		return true;
+	if (!checksum_extend(&c->checksum, c->in->fd, offset))
+		fail_to_read(c->in);
+	return s->crc == NULL || strtoul(s->crc, NULL, 16) == c->checksum.crc;
+}
+
+static _Noreturn void
+refuse_file(const struct checkpoint *c, const struct saved *s, const char *why)
+{
+	bool are_lines = c->in->delimiter == '\n' && s->lines == s->records;
+
+	state_refuse(&c->state, "%s; delete the checkpoint to start over (%jd %s%s done)", why, (intmax_t)s->records,
+	    are_lines ? "line" : "message", s->records == 1 ? " was" : "s were");
 }
 
 static void
-check_file(const struct checkpoint *c, const struct saved *s, const struct stat *st)
+check_file(struct checkpoint *c, const struct saved *s, const struct stat *st)
 {
 	if ((json_int_t)st->st_ino != s->inode)	/* a remount can change the device number */
-		state_refuse(&c->state, "the file was replaced; delete the checkpoint to start over");
+		refuse_file(c, s, "the file was replaced");
 	if (st->st_size < s->size)
-		state_refuse(&c->state, "the file was truncated; delete the checkpoint to start over");
-	check_sample(c, s->head, 0);
-	check_sample(c, s->tail, (uint64_t)s->offset - strlen(s->tail) / 2);
+		refuse_file(c, s, "the file was truncated");
+	if (!has_same_content(c, s))
+		refuse_file(c, s, "the file's content has changed");
+}
+
+/*
+ * Continues the checksum up to a new offset.  The input has usually read further, so the file is summed up to there as
+ * well.  Fails with ESTALE if the result differs from the input's, as the file then lacks the bytes that were sent.
+ */
+static bool
+advance_checksum(const struct input *in, struct checksum *sum, uint64_t offset)
+{
+	struct checksum as_read = input_checksum(in), in_file;
+
+	if (offset > CHECKSUM_MAX_LEN)
+		return true;
+	if (!checksum_extend(sum, in->fd, offset))
+		return false;
+	in_file = *sum;
+	if (!checksum_extend(&in_file, in->fd, as_read.len))
+		return false;
+	errno = ESTALE;
+	return in_file.crc == as_read.crc;
+}
+
+/* Returns the members that not every checkpoint has, each with a blank before it and a comma after it. */
+static const char *
+optional_members(const struct checkpoint *c, struct input_position position, uint64_t records, uint32_t crc)
+{
+	static char text[256];
+	char checksum[32] = "", layout[64] = "", failed[40] = "", reply_queue[64] = "";
+
+	if (position.offset <= CHECKSUM_MAX_LEN)
+		snprintf(checksum, sizeof checksum, " \"crc32\": \"%08jx\",", (uintmax_t)crc);
+	if (c->kind == CHECKPOINT_BATCH)
+		snprintf(failed, sizeof failed, " \"failed\": %ju,", (uintmax_t)c->failed);
+	else if (position.lines != records || position.in_array)
+		snprintf(layout, sizeof layout, " \"lines\": %ju, \"in_array\": %s,", (uintmax_t)position.lines,
+		    position.in_array ? "true" : "false");
+	if (c->reply_queue[0] != '\0')
+		snprintf(reply_queue, sizeof reply_queue, " \"reply_queue\": \"%s\",", c->reply_queue);
+	snprintf(text, sizeof text, "%s%s%s%s", layout, failed, reply_queue, checksum);
+	return text;
 }
 
 bool
 checkpoint_save(struct checkpoint *c, struct input_position position, uint64_t records)
 {
-	char head[2 * HEAD + 1], tail[2 * TAIL + 1], layout[128] = "", text[4 * HEAD];
+	char head[2 * HEAD + 1], tail[2 * TAIL + 1], text[4 * HEAD];
 	uint64_t offset = position.offset;
 	size_t tail_len = offset < TAIL ? (size_t)offset : TAIL;
+	struct checksum sum = c->checksum;
 	struct stat st;
 
 	if (fstat(c->in->fd, &st) == -1)
@@ -129,28 +212,21 @@ checkpoint_save(struct checkpoint *c, struct input_position position, uint64_t r
 		return false;
 	}
 	if (!read_hex(c->in, st.st_size < HEAD ? (size_t)st.st_size : HEAD, 0, head) ||
-	    !read_hex(c->in, tail_len, offset - tail_len, tail))
+	    !read_hex(c->in, tail_len, offset - tail_len, tail) || !advance_checksum(c->in, &sum, offset))
 		return false;
 	if (strncmp(head, c->head, strlen(c->head)) != 0) {	/* it was written anew */
 		errno = ESTALE;
 		return false;
 	}
 	strlcpy(c->head, head, sizeof c->head);
-	if (c->reply_queue[0] != '\0')
-		snprintf(layout, sizeof layout, " \"failed\": %ju, \"reply_queue\": \"%s\",", (uintmax_t)c->failed,
-		    c->reply_queue);
-	else if (c->kind == CHECKPOINT_BATCH)
-		snprintf(layout, sizeof layout, " \"failed\": %ju,", (uintmax_t)c->failed);
-	else if (position.lines != records || position.in_array)
-		snprintf(layout, sizeof layout, " \"lines\": %ju, \"in_array\": %s,", (uintmax_t)position.lines,
-		    position.in_array ? "true" : "false");
 	snprintf(text, sizeof text, "{\"%s\": 1, \"device\": %jd, \"inode\": %jd, \"size\": %jd, "
 	    "\"offset\": %ju, \"records\": %ju,%s\n\"head\": \"%s\",\n\"tail\": \"%s\"}\n", version_keys[c->kind],
 	    (intmax_t)st.st_dev, (intmax_t)st.st_ino, (intmax_t)st.st_size, (uintmax_t)offset, (uintmax_t)records,
-	    layout, head, tail);
+	    optional_members(c, position, records, sum.crc), head, tail);
 	if (!state_save(&c->state, text))
 		return false;
 	c->offset = offset;
+	c->checksum = sum;
 	return true;
 }
 
@@ -164,7 +240,7 @@ resume(struct checkpoint *c, json_t *json, const struct stat *st, struct input *
 	strlcpy(c->head, s.head, sizeof c->head);
 	if (!input_seek(in, (struct input_position){ (uint64_t)s.offset, (uint64_t)s.lines, s.in_array },
 	    (uint64_t)s.records))
-		tool_fail(EX_IOERR, "cannot read '%s': %s", in->name, strerror(errno));
+		fail_to_read(in);
 	c->offset = (uint64_t)s.offset;
 	c->failed = (uint64_t)s.failed;
 	c->resumed = s.offset > 0;
@@ -184,6 +260,13 @@ load(struct checkpoint *c, const char *path, const char *file)
 	return json;
 }
 
+/* Names the end of the last record that an earlier run has sent. */
+static const char *
+last_place(const struct input *in)
+{
+	return in->delimiter == '\n' ? source_line(in, in->lines) : source_place(in, in->records);
+}
+
 void
 checkpoint_open(struct checkpoint *c, enum checkpoint_kind kind, const char *path, struct input *in)
 {
@@ -201,6 +284,10 @@ checkpoint_open(struct checkpoint *c, enum checkpoint_kind kind, const char *pat
 	else if (!checkpoint_save(c, input_position(in), 0))
 		tool_fail(EX_CANTCREAT, "cannot write checkpoint '%s': %s", path, strerror(errno));
 	json_decref(json);
+	if (c->offset <= CHECKSUM_MAX_LEN)
+		input_start_checksum(in, c->checksum);
+	if (!input_skip_late_delimiter(in))
+		tool_warn("warning: %s has grown since it was sent, so it is sent in two parts", last_place(in));
 }
 
 json_t *

@@ -2,8 +2,9 @@
 /*
  * checkpoint - a file that says how far another file was sent
  *
- * It also says which file that was, and what it begins with and what stands
- * before the place: a file that took its place is not mistaken for it.
+ * It also says which file that was, what it begins with, what stands before
+ * the offset, and the checksum of all up to there: a file that took its place,
+ * or that was edited, is not mistaken for it.
  */
 #ifndef CHECKPOINT_H
 #define CHECKPOINT_H
@@ -22,6 +23,7 @@ struct checkpoint {
 	enum checkpoint_kind kind;
 	const struct input *in;
 	uint64_t	 offset;	/* that is in the file */
+	struct checksum	 checksum;	/* up to that offset, unless the offset exceeds CHECKSUM_MAX_LEN */
 	uint64_t	 failed;	/* a batch's rejected lines, of all runs; its owner counts them */
 	bool		 resumed;	/* the input continues where an earlier run stopped */
 	int64_t		 saved_at;

@@ -341,6 +341,55 @@ input_seek(struct input *in, struct input_position position, uint64_t records)
 	return true;
 }
 
+static bool
+is_preceded_by(const struct input *in, struct rmq_bytes bytes)
+{
+	char before[2];
+
+	return in->end >= bytes.len &&
+	    pread(in->fd, before, bytes.len, (off_t)(in->end - bytes.len)) == (ssize_t)bytes.len &&
+	    memcmp(before, bytes.data, bytes.len) == 0;
+}
+
+static bool
+skip_prefix(struct input *in, struct rmq_bytes prefix)
+{
+	struct splitter_text text = unread(in);
+
+	if (text.len < prefix.len || memcmp(text.data, prefix.data, prefix.len) != 0)
+		return false;
+	consume(in, prefix.len);
+	return true;
+}
+
+bool
+input_skip_late_delimiter(struct input *in)
+{
+	if (in->records == 0 || uses_splitter(in) || is_preceded_by(in, input_delimiter(in)))
+		return true;
+	/* If this read finds the end, the run reads no more, so a delimiter that comes later is left to the next run. */
+	input_read(in);
+	if (unread(in).len == 0 || skip_prefix(in, input_delimiter(in)))
+		return true;
+	if (in->crlf)
+		return is_preceded_by(in, rmq_bytes("\r")) && skip_prefix(in, rmq_bytes("\n"));
+	/* The CR of a line's ending would otherwise become a message of its own. */
+	return in->delimiter == '\n' && skip_prefix(in, rmq_bytes("\r\n"));
+}
+
+void
+input_start_checksum(struct input *in, struct checksum before)
+{
+	in->sums = true;
+	in->checksum = before;
+}
+
+struct checksum
+input_checksum(const struct input *in)
+{
+	return in->checksum;
+}
+
 /* Both return true for the last piece, which they leave to hand_out(). */
 static bool
 skip_json(struct input *in, size_t *len)
@@ -415,6 +464,8 @@ input_read_from(struct input *in, int fd, size_t size)
 	if (space == NULL)
 		return;
 	n = read(fd, space, size);
+	if (n > 0 && in->sums && in->checksum.len <= CHECKSUM_MAX_LEN)
+		checksum_add(&in->checksum, (struct rmq_bytes){ (size_t)n, space });
 	if (n > 0)
 		in->buffer.len += (size_t)n;
 	else if (n == 0)

@@ -19,6 +19,7 @@
 
 #include <rmq.h>
 
+#include "input/checksum.h"
 #include "input/multiline.h"
 #include "input/splitter.h"
 
@@ -66,6 +67,8 @@ struct input {
 	bool		 at_end;
 	struct splitter	 splitter;
 	struct multiline multiline;
+	bool		 sums;		/* see input_start_checksum() */
+	struct checksum	 checksum;
 	uint64_t	 record_line;	/* on which the last record began */
 	uint64_t	 consecutive;	/* records before that one which each began one line earlier */
 };
@@ -91,6 +94,14 @@ struct rmq_bytes input_delimiter(const struct input *in);	/* empty for a whole i
 void	input_restart(struct input *in, struct input_position position);
 /* Begins at this position, behind so many records.  false: errno tells why. */
 bool	input_seek(struct input *, struct input_position, uint64_t records);
+/*
+ * After input_seek(): if the record before had no delimiter, skips the one that the file has gained since.  Returns
+ * false if that record itself has grown.
+ */
+bool	input_skip_late_delimiter(struct input *in);
+/* Continues this checksum of the bytes before the position with all that is read, until it exceeds its limit. */
+void	input_start_checksum(struct input *in, struct checksum before);
+struct checksum input_checksum(const struct input *in);	/* includes bytes that were not handed out yet */
 /* The next piece of a record that is too long or malformed.  INPUT_RECORD: it was the last, INPUT_MORE: it was not. */
 enum input_status input_skip(struct input *, struct rmq_bytes *piece);
 /* Removes and returns the buffered bytes, whatever their delimiters, except for the last `keep' ones. */

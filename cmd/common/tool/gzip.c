@@ -16,8 +16,8 @@ enum {
 static const struct gzip_api *
 load(void)
 {
-	static const struct gzip_api api = { gzdopen, gzread, gzerror, gzclose, inflateInit2_, inflate, inflateReset,
-	    inflateEnd };
+	static const struct gzip_api api = { gzdopen, gzread, gzerror, gzclose, crc32, inflateInit2_, inflate,
+	    inflateReset, inflateEnd };
 
 	return &api;
 }
@@ -45,6 +45,7 @@ load(void)
 		return NULL;
 	complete = (api.open = dlsym(library, "gzdopen")) != NULL && (api.read = dlsym(library, "gzread")) != NULL &&
 	    (api.error = dlsym(library, "gzerror")) != NULL && (api.close = dlsym(library, "gzclose")) != NULL &&
+	    (api.crc = dlsym(library, "crc32")) != NULL &&
 	    (api.inflate_init = dlsym(library, "inflateInit2_")) != NULL &&
 	    (api.inflate = dlsym(library, "inflate")) != NULL &&
 	    (api.inflate_reset = dlsym(library, "inflateReset")) != NULL &&

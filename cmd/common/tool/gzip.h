@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* gzip - reads compressed files and bodies with zlib, which is loaded on first use */
+/* gzip - reads compressed files and bodies, and computes checksums, with zlib, which is loaded on first use */
 #ifndef GZIP_H
 #define GZIP_H
 
@@ -13,6 +13,7 @@ struct gzip_api {
 	int		 (*read)(gzFile stream, void *buffer, unsigned len);
 	const char	*(*error)(gzFile stream, int *code);
 	int		 (*close)(gzFile stream);
+	uLong		 (*crc)(uLong crc, const Bytef *bytes, uInt len);
 	int		 (*inflate_init)(z_streamp stream, int window_bits, const char *version, int stream_size);
 	int		 (*inflate)(z_streamp stream, int flush);
 	int		 (*inflate_reset)(z_streamp stream);
