@@ -2,8 +2,9 @@
 /*
  * For LD_PRELOAD: imitates a disk or mount that fails.  The program's children are not affected.
  *
- * DISK_CALL    what fails: sync (of a file), dirsync, rename (or link), close (of a named file that is open for
- *              writing), fchmod, or flock (an exclusive one on a read-only descriptor, as with NFS)
+ * DISK_CALL    what fails: sync (of a file that is open for writing, so not of an input), dirsync, rename (or link),
+ *              close (of a named file that is open for writing), fchmod, or flock (an exclusive one on a read-only
+ *              descriptor, as with NFS)
  * DISK_NTH     which of those calls fails, from 1; 0: all
  * DISK_ERRNO   the error's number
  * DISK_MODE    optional: the octal mode that a file has after a failed fchmod
@@ -66,7 +67,11 @@ fsync(int fd)
 {
 	struct stat st;
 
-	return fstat(fd, &st) == -1 || fails(S_ISDIR(st.st_mode) ? "dirsync" : "sync") ? -1 : 0;
+	if (fstat(fd, &st) == -1)
+		return -1;
+	if (S_ISDIR(st.st_mode))
+		return fails("dirsync") ? -1 : 0;
+	return !is_read_only(fd) && fails("sync") ? -1 : 0;
 }
 
 int

@@ -97,22 +97,37 @@ saved() { # FILE
 	did 'publish, unlink spool/new/ID, sync spool/new'
 }
 
-@test "a sender syncs its checkpoint and its report" {
+@test "a sender syncs its input, its checkpoint and its report" {
 	echo a >lines
 	run -0 traced send -q "$q" -l -f lines --checkpoint state --report report
-	did "$(saved state)" publish "$(saved state)" "$(saved report)"
+	did 'sync lines' "$(saved state)" publish "$(saved state)" "$(saved report)"
 }
 
-@test "--follow syncs its checkpoint" {
+@test "--follow syncs the log and its checkpoint" {
 	echo a >log
 	run -0 traced send -q "$q" -l -f log --follow=once --checkpoint state
-	did "($(saved state), )+publish(, $(saved state))+"
+	did "sync log, ($(saved state), )+publish(, $(saved state))+"
+}
+
+@test "a log that grows during a run is synced again before the checkpoint has its new size" {
+	echo a >log
+	{ await 60 grep -qs '"offset": 2,' state || true; printf 'b\ntoo long\n' >>log; } 3>&- &
+	run -65 traced send -q "$q" -l -f log --follow --checkpoint state --max-message 1
+	did 'sync log' "($(saved state), |publish, )+sync log" "$(saved state)(, publish|, $(saved state))*"
+}
+
+@test "an input that cannot be synced is sent all the same" {
+	echo a >lines
+	run -0 failing fdatasync send -q "$q" -l -f lines --checkpoint state
+	run -0 failing fdatasync send -q "$q" -l -f lines --checkpoint follower --follow=once
+	grep 'fdatasync.*/lines>.*INJECTED' ../trace
+	[ "$(depth "$q")" = 2 ]
 }
 
 @test "a reject file and its name are synced before the checkpoint passes the record" {
 	echo a >lines
 	run -67 traced send -e amq.direct -r "$q" -l -f lines --on-error skip --reject-file rejects --checkpoint state
-	did "$(saved state)" 'publish, sync ., write rejects, sync rejects' "$(saved state)"
+	did 'sync lines' "$(saved state)" 'publish, sync ., write rejects, sync rejects' "$(saved state)"
 }
 
 @test "a reject file that cannot be synced is status 74" {

@@ -337,10 +337,16 @@ follow_is_saved(const struct follow *f)
 bool
 follow_save(struct follow *f, struct state *state)
 {
-	char *text = snapshot_write(&f->tracker);
-	bool saved = text != NULL && state_save(state, text);
-	int error = text != NULL ? errno : ENOMEM;
+	struct generation *g;
+	char *text;
+	bool saved;
+	int error;
 
+	TAILQ_FOREACH(g, &f->tracker.generations, link)
+		generation_sync(g);
+	text = snapshot_write(&f->tracker);
+	saved = text != NULL && state_save(state, text);
+	error = text != NULL ? errno : ENOMEM;
 	free(text);
 	f->tracker.changed = !saved;
 	errno = error;

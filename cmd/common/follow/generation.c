@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* See generation.h. */
 
+#include <sys/param.h>
+
 #include <errno.h>
 #include <stdlib.h>
 #include <time.h>
@@ -101,6 +103,20 @@ generation_read(struct generation *g, char *buffer, size_t len)
 		g->read_offset += (uint64_t)n;
 	}
 	return n;
+}
+
+void
+generation_sync(struct generation *g)
+{
+	struct file_info now = g->file.info;
+
+	if (!g->file.open || now.deleted)
+		return;
+	/* The fingerprint's head is read after the file's status, so it can reach beyond that size. */
+	now.size = MAX(now.size, fingerprint_end(&g->fingerprint));
+	if (!logfile_same_inode(&now, &g->synced) || now.size != g->synced.size)
+		logfile_sync(&g->file);
+	g->synced = now;
 }
 
 bool

@@ -21,6 +21,7 @@ struct generation {
 	char		*path;		/* its file's last known path; NULL until the file is found */
 	struct logfile	 file;		/* stays open for a while after it is deleted or moved away */
 	uint64_t	 read_offset;	/* next byte to read; ahead of .confirmed by unconfirmed data */
+	struct file_info synced;	/* which file generation_sync() has last synced, and at what size */
 	size_t		 candidate;	/* index of its file in the last scan; dirscan_find() validates it */
 	bool		 listed;	/* the last directory scan found its file */
 	bool		 sealed;	/* the file is a copy or an archive, which no writer has open */
@@ -37,6 +38,8 @@ bool	generation_refresh(struct generation *g);
 bool	generation_has_unread(const struct generation *g);
 /* Reads on, like logfile_try_read().  If the file's content was replaced, closes it and fails with ESTALE. */
 ssize_t	generation_read(struct generation *g, char *buffer, size_t len);
+/* Syncs the file if it has changed, so that it still matches the next checkpoint after a power cut. */
+void	generation_sync(struct generation *g);
 /* Whether the broker has confirmed everything that the file holds now. */
 bool	generation_is_sent(const struct generation *g);
 /* Whether a later generation of the log has any content. */

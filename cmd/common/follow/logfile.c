@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "follow/logfile.h"
+#include "tool/disk.h"
 #include "tool/gzip.h"
 
 enum { BLOCK = 16 * 1024, BLOCKS_PER_TRY = 64, COMPARED_BYTES = 1 << 20 };
@@ -125,6 +126,16 @@ logfile_stat(struct logfile *file)
 		file->info.size = size_in_trailer(fd, st.st_size);
 	release(file, fd);
 	return ok;
+}
+
+void
+logfile_sync(const struct logfile *file)
+{
+	int fd = acquire(file);
+
+	if (fd != -1)
+		(void)disk_sync_data(fd);
+	release(file, fd);
 }
 
 bool

@@ -13,6 +13,7 @@
 
 #include "input/checkpoint.h"
 #include "input/source.h"
+#include "tool/disk.h"
 #include "tool/tool.h"
 
 #define KEYS "s:I, s:I, s:I, s:I, s:I, s:I, s:s, s:s, s?I, s?b, s?s"	/* of both kinds, for json_unpack() */
@@ -196,6 +197,18 @@ optional_members(const struct checkpoint *c, struct input_position position, uin
 	return text;
 }
 
+/*
+ * After a power cut, an input that lacks the size or the bytes in the checkpoint would be refused.  A failed sync is
+ * ignored, because the file belongs to its writer and our messages do not depend on it.
+ */
+static void
+sync_input(struct checkpoint *c, uint64_t size)
+{
+	if (size != c->synced_size)
+		(void)disk_sync_data(c->in->fd);
+	c->synced_size = size;
+}
+
 bool
 checkpoint_save(struct checkpoint *c, struct input_position position, uint64_t records)
 {
@@ -219,6 +232,7 @@ checkpoint_save(struct checkpoint *c, struct input_position position, uint64_t r
 		return false;
 	}
 	strlcpy(c->head, head, sizeof c->head);
+	sync_input(c, (uint64_t)st.st_size);
 	snprintf(text, sizeof text, "{\"%s\": 1, \"device\": %jd, \"inode\": %jd, \"size\": %jd, "
 	    "\"offset\": %ju, \"records\": %ju,%s\n\"head\": \"%s\",\n\"tail\": \"%s\"}\n", version_keys[c->kind],
 	    (intmax_t)st.st_dev, (intmax_t)st.st_ino, (intmax_t)st.st_size, (uintmax_t)offset, (uintmax_t)records,

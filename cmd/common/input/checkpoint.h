@@ -24,6 +24,7 @@ struct checkpoint {
 	const struct input *in;
 	uint64_t	 offset;	/* that is in the file */
 	struct checksum	 checksum;	/* up to that offset, unless the offset exceeds CHECKSUM_MAX_LEN */
+	uint64_t	 synced_size;	/* of the input, at this run's last sync of it */
 	uint64_t	 failed;	/* a batch's rejected lines, of all runs; its owner counts them */
 	bool		 resumed;	/* the input continues where an earlier run stopped */
 	int64_t		 saved_at;
