@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <libgen.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -11,6 +12,8 @@
 
 #include "tool/named.h"
 #include "tool/trust.h"
+
+#define NFS_PREFIX "/.nfs"
 
 enum { WAIT_MS = 1000, RETRY_MS = 20, MAX_DESCRIPTORS = 1024 };
 enum { APPEND = O_WRONLY | O_APPEND };
@@ -37,12 +40,54 @@ named_is_open(const char *path, int fd)
 	return fstat(fd, &file) == 0 && named_is_file(path, &file);
 }
 
+/* Returns false if the system does not reveal the path of a descriptor. */
+static bool
+find_path(int fd, char path[static PATH_MAX])
+{
+#ifdef F_GETPATH
+	return fcntl(fd, F_GETPATH, path) != -1;
+#else
+	char entry[32];
+	ssize_t len;
+
+	snprintf(entry, sizeof entry, "/proc/self/fd/%d", fd);
+	if ((len = readlink(entry, path, PATH_MAX - 1)) == -1)
+		return false;
+	path[len] = '\0';
+	return true;
+#endif
+}
+
+/*
+ * An NFS client does not delete an open file.  It renames the file to ".nfs" and a number, which is hexadecimal and may
+ * have dots, and deletes it at the last close.
+ */
+static bool
+has_nfs_name(int fd)
+{
+	char path[PATH_MAX];
+	const char *name, *number;
+
+	if (!find_path(fd, path) || (name = strrchr(path, '/')) == NULL)
+		return false;
+	if (strncmp(name, NFS_PREFIX, strlen(NFS_PREFIX)) != 0)
+		return false;
+	number = name + strlen(NFS_PREFIX);
+	return *number != '\0' && number[strspn(number, "0123456789abcdefABCDEF.")] == '\0';
+}
+
+static bool
+is_deleted(int fd, const struct stat *file)
+{
+	return file->st_nlink == 0 || (file->st_nlink == 1 && has_nfs_name(fd));
+}
+
 bool
 named_is_linked(int fd)
 {
 	struct stat file;
 
-	return fstat(fd, &file) == 0 && S_ISREG(file.st_mode) && file.st_nlink > 0;
+	return fstat(fd, &file) == 0 && S_ISREG(file.st_mode) && !is_deleted(fd, &file);
 }
 
 bool
@@ -50,7 +95,7 @@ named_is_lost(int fd)
 {
 	struct stat file, other;
 
-	if (fstat(fd, &file) == -1 || file.st_nlink > 0)
+	if (fstat(fd, &file) == -1 || !is_deleted(fd, &file))
 		return false;
 	for (int i = 0; i < MAX_DESCRIPTORS; i++)
 		if (fstat(i, &other) == 0 && is_same(&file, &other) && (fcntl(i, F_GETFL) & O_ACCMODE) != O_WRONLY)
