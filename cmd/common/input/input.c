@@ -67,7 +67,7 @@ unread(const struct input *in)
 {
 	size_t len = in->buffer.len - in->taken;
 
-	return (struct splitter_text){ len > 0 ? in->buffer.data + in->taken : "", len, in->at_end };
+	return (struct splitter_text){ len > 0 ? in->buffer.data + in->taken : "", len, in->at_end, in->skips_nuls };
 }
 
 static bool
@@ -226,6 +226,33 @@ find_multiline(struct input *in, struct found *f)
 	return in->at_end ? INPUT_END : incomplete(in);
 }
 
+/*
+ * Skips the NULs at the start of a line, and the line itself if it has nothing else.  Returns false if the next byte is
+ * still unknown.  The last NUL then stays, so that even a later run can tell that line from an empty one.
+ */
+static bool
+skip_nuls(struct input *in)
+{
+	for (;;) {
+		struct splitter_text text = unread(in);
+		size_t n = 0;
+
+		while (n < text.len && text.data[n] == '\0')
+			n++;
+		if (n == 0)
+			return true;
+		if (n == text.len && !text.final) {
+			consume(in, n - 1);
+			return false;
+		}
+		if (n < text.len && text.data[n] == '\n') {
+			n++;
+			in->lines++;
+		}
+		consume(in, n);
+	}
+}
+
 static enum input_status
 find(struct input *in, struct found *f)
 {
@@ -240,6 +267,8 @@ find(struct input *in, struct found *f)
 		if (bom > 0)
 			consume(in, bom);
 	}
+	if (in->skips_nuls && !uses_splitter(in) && !skip_nuls(in))
+		return incomplete(in);
 	if (in->firstline != NULL)
 		return find_multiline(in, f);
 	return uses_splitter(in) ? find_json(in, f) : find_delimited(in, f);

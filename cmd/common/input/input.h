@@ -4,8 +4,8 @@
  *
  * Bytes are read in large pieces and cut at a delimiter, or kept whole until
  * the end.  A record borrows its bytes: they stay until the next input_read().
- * NUL bytes, carriage returns and records of any length are left as they are;
- * a last record without a delimiter is a record too.  JSON that has a newline
+ * NUL bytes (but see .skips_nuls), carriage returns and records of any length
+ * are left as they are; a last record needs no delimiter.  JSON that has a newline
  * for its delimiter is cut where each object ends: see splitter.h.  With
  * .firstline, a record has one or more lines: see multiline.h.
  *
@@ -50,6 +50,7 @@ struct input {
 	bool		 crlf;		/* the delimiter, a newline, counts only together with a CR before it */
 	bool		 text;		/* UTF-16 and UTF-32 are refused */
 	bool		 json;
+	bool		 skips_nuls;	/* at the start of a line, where a power cut leaves them in a log */
 	struct firstline *firstline;	/* --multiline, or NULL; input_close() frees it */
 	size_t		 max_message;
 	uint64_t	 records;	/* that were handed out */

@@ -68,6 +68,21 @@ compile_multiline(void)
 	return firstline_compile(input_options.multiline);
 }
 
+static bool
+has_nul_after_key(void)
+{
+	return rmq_bytes_equal(input_options.key_delimiter, (struct rmq_bytes){ 1, "" });
+}
+
+/* With -0 and -D, records may be binary.  With -K '\0', a NUL at the start of a line follows an empty key. */
+static bool
+follows_text_lines(void)
+{
+	if (input_options.binary || input_options.crlf || has_nul_after_key())
+		return false;
+	return input_options.follow != INPUT_FOLLOW_NO;
+}
+
 static void
 open_input(struct input *in)
 {
@@ -79,6 +94,7 @@ open_input(struct input *in)
 		.crlf = input_options.crlf && !input_options.json,
 		.text = input_options.json || (input_options.lines && !input_options.binary),
 		.json = input_options.json,
+		.skips_nuls = follows_text_lines(),
 	};
 	if (input_options.follow == INPUT_FOLLOW_NO && !input_open(in, input_options.file))
 		tool_fail(EX_NOINPUT, "cannot read '%s': %s", input_options.file, strerror(errno));
@@ -139,12 +155,6 @@ source_place(const struct input *in, uint64_t number)
 	else
 		return source_line(in, line);
 	return place;
-}
-
-static bool
-has_nul_after_key(void)
-{
-	return rmq_bytes_equal(input_options.key_delimiter, (struct rmq_bytes){ 1, "" });
 }
 
 void

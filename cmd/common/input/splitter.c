@@ -50,6 +50,8 @@ read_separator(struct splitter *s, struct splitter_text text, size_t at)
 	switch (text.data[at]) {
 	case '\n':
 		return 1;
+	case '\0':
+		return text.skips_nuls ? 1 : 0;
 	case ',':
 		return s->in_array ? 1 : 0;
 	case '[':

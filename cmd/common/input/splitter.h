@@ -19,6 +19,7 @@ struct splitter_text {
 	const char	*data;
 	size_t		 len;
 	bool		 final;		/* the input ends after these bytes */
+	bool		 skips_nuls;	/* NULs before a record belong to no record */
 };
 
 enum splitter_state {

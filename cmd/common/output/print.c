@@ -118,15 +118,38 @@ warn_of_template(const char *name)
 		    name);
 }
 
+/* The byte with which every record ends, or -1. */
+static int
+record_end(void)
+{
+	return terminator != NOTHING ? terminator : format_last_byte(&format);
+}
+
+static void
+end_old_record(struct output *out)
+{
+	output_add(out, &(char){ (char)record_end() }, 1);
+	output_end(out, 0);
+}
+
 void
 print_end_cut_record(struct output *out, const char *path)
 {
-	int last = terminator != NOTHING ? terminator : format_last_byte(&format);
+	int last = record_end();
 
-	if ((terminator != NOTHING || last == '\n' || last == '\0') && save_is_cut(path, last)) {
-		output_add(out, &(char){ (char)last }, 1);
-		output_end(out, 0);
-	}
+	if (out->added > 0)	/* print_open() has ended it */
+		return;
+	if ((terminator != NOTHING || last == '\n' || last == '\0') && save_is_cut(path, last))
+		end_old_record(out);
+}
+
+/* A power cut can leave NULs at the end of a file.  Any other unfinished line may be a script's prefix for ours. */
+static void
+open_stdout(struct output *out, bool sync, unsigned group)
+{
+	output_open(out, STDOUT_FILENO, sync, group);
+	if (out->appends && record_end() == '\n' && save_last_byte("/dev/stdout") == '\0')
+		end_old_record(out);
 }
 
 static void
@@ -152,7 +175,7 @@ print_open(struct output *out, struct folder *folder, bool sync, unsigned group)
 		if (output_options.file != NULL)
 			open_file(out, sync, group);
 		else
-			output_open(out, STDOUT_FILENO, sync, group);
+			open_stdout(out, sync, group);
 		out->escape = out->escape && !output_options.raw;
 		output_keep_whole(out);
 		return;

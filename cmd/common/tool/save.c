@@ -157,22 +157,31 @@ save_locked(const char *path, const char *text, mode_t mode)
 	return append_to(real, text);
 }
 
-bool
-save_is_cut(const char *path, int delimiter)
+int
+save_last_byte(const char *path)
 {
 	struct stat st;
-	char last = (char)delimiter, head[3];
+	unsigned char last = 0;
+	char head[3];
+	bool found;
 	int fd;
 
 	if (stat(path, &st) == -1 || !S_ISREG(st.st_mode) || (fd = trust_open(path, O_RDONLY, 0)) == -1)
-		return false;
-	if (st.st_size > 0 && pread(fd, &last, 1, st.st_size - 1) != 1)
-		last = (char)delimiter;
+		return -1;
+	found = st.st_size > 0 && pread(fd, &last, 1, st.st_size - 1) == 1;
 	if (st.st_size == sizeof head && pread(fd, head, sizeof head, 0) == sizeof head &&
 	    encoding_bom_length(head, sizeof head) > 0)
-		last = (char)delimiter;	/* a byte order mark alone is no record */
+		found = false;	/* a byte order mark alone is no record */
 	close(fd);
-	return last != (char)delimiter;
+	return found ? last : -1;
+}
+
+bool
+save_is_cut(const char *path, int delimiter)
+{
+	int last = save_last_byte(path);
+
+	return last != -1 && last != (unsigned char)delimiter;
 }
 
 bool

@@ -22,6 +22,7 @@ bool	save_file(const char *path, const char *text, mode_t);
 int	save_locked(const char *path, const char *text, mode_t);
 /* Does a file that is there end with half a record, as after a power failure? */
 bool	save_is_cut(const char *path, int delimiter);
+int	save_last_byte(const char *path);	/* -1 if it is no readable regular file, or has no records */
 /* Syncs the directory of a file that is in place.  Only warns of a failure, once, as a retry would duplicate. */
 void	save_name(const char *path);
 /* Creates a private directory unless the name exists, and syncs it like save_name().  Sets errno on failure. */

@@ -16,6 +16,7 @@
 #include "tool/cmdline.h"
 #include "tool/date.h"
 #include "tool/escape.h"
+#include "tool/save.h"
 #include "tool/tool.h"
 #include "worker/job/joblog.h"
 #include "worker/job/values.h"
@@ -209,6 +210,9 @@ joblog_open(struct joblog *log, const char *path, bool json, char *const *argv)
 	*log = (struct joblog){ .path = path, .json = json, .argv = argv };
 	if (named_open(&log->file, path, O_NONBLOCK, 0666) && (size_of(log) > 0 || add_header(log))) {
 		log->terminal = isatty(log->file.fd);
+		/* A power cut can leave an unfinished line.  If it cannot be ended now, put() tries again. */
+		log->torn = log->file.follows && save_is_cut(log->file.path, '\n');
+		(void)mend(log);
 		return true;
 	}
 	error = errno;
