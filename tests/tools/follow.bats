@@ -372,7 +372,7 @@ load ../follow
 		[[ $output == "send: --follow needs --file with a regular file or a glob, and one of -l, -0, -D or -J"* ]]
 	done
 	run -64 send -l --follow -f a.log b.log
-	[[ $output == *"; if --file is a glob, quote it"* ]]
+	[[ $output == *"; --follow reads one log, and a quoted glob stands for its rotations, so start a sender for each log"* ]]
 	run -64 once --reject-file app.log
 	[ ! -e app.log ]
 	touch app.log

@@ -202,7 +202,7 @@ rabtap_message() { # BODY
 	[ -z "$output" ]
 	queue_has $'a\r' $'b\r'
 	run -0 on_terminal "send -q $q -l -f input"
-	[[ $output == *"hint: input has CRLF line ends and -l keeps the CR; -D '\r\n' strips it"* ]]
+	[[ $output == *"hint: input has CRLF line ends and -l keeps the CR; tr -d '\r' removes every CR"* ]]
 	printf '\xef\xbb\xbfa\n' >input
 	run -0 on_terminal "send -q $q -l -f input"
 	[[ $output == *"hint: input starts with a byte order mark, which -l keeps in the first message"* ]]

@@ -71,7 +71,7 @@ dead_letters() { # N JQ-FILTER
 @test "a list that was saved on Windows gives the same arguments, and work-publish hints at its form in scripts too" {
 	run -0 work-publish -q "$queue" -l < <(printf '\xef\xbb\xbf17\r\n18\r\n\r\n')
 	[[ ${lines[0]} == *'starts with a byte order mark'* ]]
-	[ "${lines[1]}" = "work-publish: hint: standard input has CRLF line ends and -l keeps the CR; -D '\r\n' strips it" ]
+	[ "${lines[1]}" = "work-publish: hint: standard input has CRLF line ends and -l keeps the CR; tr -d '\r' removes every CR" ]
 	run -0 work-publish -q "$queue" -l < <(printf '\xef\xbb\xbf19\n')
 	[[ $output == *'hint: standard input starts with a byte order mark, which -l keeps in the first message' ]]
 	[ "$(receive -q "$queue" --peek -F '%S ')" = '6 3 1 5 ' ]

@@ -21,6 +21,9 @@ enum { UNMATCHED_LINES = 100 };
 
 static int64_t unmatched;	/* lines before the first match of --multiline; -1 after a match or the warning */
 
+#define FOLLOW_ADVICE "; --follow reads one log, and a quoted glob stands for its rotations, " \
+    "so start a sender for each log"
+
 static void
 add(struct input *in, const char *text, size_t len)
 {
@@ -115,7 +118,7 @@ source_open(struct input *in, const char *default_text, int argc, char *argv[])
 	else if (argc > 0 && !dash)
 		tool_usage("a message given as operands cannot be combined with %s%s",
 		    input_options.key_option != NULL ? input_options.key_option : "-l, -0, -D, -J or -f",
-		    input_options.follow != INPUT_FOLLOW_NO ? "; if --file is a glob, quote it" : "");
+		    input_options.follow != INPUT_FOLLOW_NO ? FOLLOW_ADVICE : "");
 	else
 		open_input(in);
 	if (input_options.multiline != NULL)
@@ -177,7 +180,7 @@ source_hint(const struct input *in, struct rmq_bytes first)
 		    input_options.only_lines ? "" : "; -D '\\r' splits at CR");
 	else if (encoding_line_length(first.data, first.len) < first.len && hints && in->firstline == NULL)
 		tool_warn("hint: %s has CRLF line ends and -l keeps the CR%s", in->name,
-		    input_options.only_lines ? "" : "; -D '\\r\\n' strips it");
+		    input_options.only_lines ? "" : "; tr -d '\\r' removes every CR");
 }
 
 void
