@@ -313,6 +313,11 @@ send_records() { # RECORD...
 	fi
 }
 
+@test "a dump of the management API that cannot be read is a failure" {
+	take '"undefined"' formats.md
+	run ! sh recipe
+}
+
 @test "loading SQLite twice keeps one row for each id, and fails if the worker does" {
 	command -v sqlite3 >/dev/null || skip 'no sqlite3'
 	drop readings readings.dead
