@@ -65,6 +65,7 @@ install_copy() {
 		            workers         a guide to jobs, retries, outages and order
 		            failures        the rules for failed jobs, and their exceptions
 		            scheduling      order, batches, prefetch and duplicates of jobs
+		            pipelines       passing each job's output to the next stage
 		            resident        long-lived job handlers
 		            results         many requests, and many replies
 		            deployment      services under systemd and Kubernetes

@@ -34,6 +34,7 @@ drop_all() {
 		traces charges charges.failed sizes sizes.dead ledger ledger.tmp ledger.dead hung \
 		pictures.dead pictures.retry.5s texts texts.dead accounts images mail mail.parked \
 		hooks hooks.dead hooks.retry.{5s,30s,5m} readings readings.dead prices europe tokens euros euros.dead cents \
+		{albums,photos,gallery,factors,squares}{,.dead} scaled uploads \
 		scans scans.dead scans.retry.{5s,30s}
 }
 
@@ -413,6 +414,23 @@ start_webhook() {
 	move --to-origin thumbs.dead
 	run -0 sh recipe
 	diff <(printf 'thumbnail of %s\n' photos/* | sort) <(grep '^thumbnail of' thumbs.log | sort)
+}
+
+pipeline_section() { # TITLE
+	sed -n "/^## $1/,/^## /p" "$root/docs/pipelines.md" | page_lines - | grep -v '^# =>'
+}
+
+@test "the guide's pipeline gives 1 for a failed job, and its continuation finishes that and the waiting ones" {
+	drop_all
+	: >16.jpg
+	run -1 bash <(pipeline_section 'A pipeline in a script')
+	[ "$output" = 'thumbnail of 17.jpg' ]
+	echo pixels | tee 16.jpg >18.jpg
+	echo 18.jpg >waiting.txt
+	work-publish -q albums waiting.txt
+	run -0 bash <(pipeline_section 'Continuing')
+	[ "$output" = $'thumbnail of 16.jpg\nthumbnail of 18.jpg' ]
+	drop_all
 }
 
 @test "a second batch has its own verdict" {

@@ -58,6 +58,7 @@ static const struct topic {
 	{ "workers", NULL, "a guide to jobs, retries, outages and order" },
 	{ "failures", NULL, "the rules for failed jobs, and their exceptions" },
 	{ "scheduling", NULL, "order, batches, prefetch and duplicates of jobs" },
+	{ "pipelines", NULL, "passing each job's output to the next stage" },
 	{ "resident", NULL, "long-lived job handlers" },
 	{ "results", NULL, "many requests, and many replies" },
 	{ "deployment", "rmq-worker", "services under systemd and Kubernetes" },
