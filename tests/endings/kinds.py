@@ -232,6 +232,24 @@ class Reply(Consume):
         self.fill(reply_to=self.names["T"])
 
 
+class Stage(Consume):
+    """The previous stage runs until the program has ended."""
+
+    def prepare(self):
+        self.fill()
+        self.stdin, self.writer = os.pipe()
+
+    def audit(self, status):
+        yield from super().audit(status)
+        if status == IN_DOUBT:  # no confirm has come, so the copies in T do not count
+            yield from self.conserved(lambda: self.queued("Q"), False)
+
+    def close(self):
+        os.close(self.stdin)
+        os.close(self.writer)
+        super().close()
+
+
 class Peek(Consume):
     def audit(self, status):
         yield from self.conserved(lambda: self.queued("Q"), False)
@@ -286,4 +304,4 @@ class Remove(Kind):
 
 
 KINDS = {kind.__name__.lower(): kind for kind in (
-    Single, Request, Lines, Batch, File, Pipe, Spool, Consume, Move, Reply, Peek, Listen, Fleet, Query, Remove)}
+    Single, Request, Lines, Batch, File, Pipe, Spool, Consume, Move, Reply, Stage, Peek, Listen, Fleet, Query, Remove)}

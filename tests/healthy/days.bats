@@ -40,6 +40,34 @@ load day
 	end_day
 }
 
+@test "pipeline of 3 stages" {
+	local stage=(worker --attempts 3 --until-eof)
+	set -o pipefail
+	for name in split convert "$queue"; do
+		queue declare --queue-type classic "$name"
+		worker --setup -q "$name" --attempts 3
+	done
+	begin_day
+	bodies job 300 | tee -a sent | paste -d ' ' - - - | observed work-publish -q split -l |
+		observed "${stage[@]}" -q split --forward-lines convert -- tr ' ' '\n' |
+		observed "${stage[@]}" -q convert -P 4 --forward "$queue" -- cat |
+		observed "${stage[@]}" -q "$queue" -- "$job"
+	all_have_run
+	end_day
+}
+
+@test "2 stages as services, quorum" {
+	worker --setup -q convert
+	worker --setup -q "$queue"
+	begin_day
+	start stage worker -q convert -P 4 --forward "$queue" -- cat
+	start_worker a -P 4
+	bodies job 300 | submit -q convert
+	await 60 all_have_run
+	stop stage
+	end_day
+}
+
 @test "batch, 3 workers --until-done" {
 	worker --setup -q "$queue" --delays 1s --hold 0
 	begin_day
