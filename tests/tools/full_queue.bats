@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# Senders beside a full queue that refuses messages, mostly without a time limit for retries.
+# Senders and forwarding workers beside a full queue that refuses messages, mostly without a time limit for retries.
 # shellcheck disable=SC2016,SC2154 # code for eval; variables of run and spawn
 
 bats_require_minimum_version 1.5.0
@@ -85,6 +85,29 @@ lines_for() { seq "$2" | sed "s/^/$1:/"; } # KEY COUNT
 	spawn s sh -c 'exec send -e "$1" -K : --keep-trying <input' - "$x"
 	await 60 holds 18 "$x.all"
 	[ "$(receive -q "$x.drained" -c 2 -W 90 | xargs)" = 'first 1' ]
+}
+
+# The target has room for five lines, and its reader takes one at a time.
+forward_through_bound() { # TYPE OPTION...
+	queue declare "$x.next" --queue-type "$1" --max-length 5 --overflow reject-publish
+	seq 0 10 90 | work-publish -q "$x" -l
+	spawn stage worker -q "$x" --attempts 1 --until-done --forward-lines "$x.next" "${@:2}" \
+		-- sh -c 'n=$(cat); echo "$n" >>runs; seq $((n + 1)) $((n + 10))'
+	await 60 holds 5 "$x.next"
+	receive -q "$x.next" -c 100 --prefetch 1 -W 2m >got
+	expect_status 0 stage
+	[ "$(sort -n runs)" = "$(seq 0 10 90)" ]
+	[ "$(depth "$x.next")" -eq 0 ]
+}
+
+@test "a full target slows a stage down, which runs each job and forwards each line once" {
+	forward_through_bound quorum -P 4
+	[ "$(sort -n got)" = "$(seq 100)" ]
+}
+
+@test "with --order-by, the lines of a stage pass a full target in their order" {
+	forward_through_bound classic -P 4 --order-by routing-key
+	[ "$(<got)" = "$(seq 100)" ]
 }
 
 # The queue takes two of six lines, and one more if the arguments take a message out of it.

@@ -98,6 +98,29 @@ expect_read_ahead() { # LEAST_MIB MOST_MIB ARG...
 	await_log "$warning, or lower --prefetch" work.err
 }
 
+# Each job turns its number into 1 MB.
+# bats test_tags=slow
+@test "a stage does not pile up outputs before a full target" {
+	local before
+	fill "$q.next" 1 --queue-type classic --max-length 1 --overflow reject-publish
+	spawn work bash -c 'ulimit -m 49152; exec worker "$@"' - -q "$q" -P 2 --prefetch 100 --forward "$q.next" \
+		-I {} -- sh -c 'echo "$0" >>runs; printf %01000000d "$0"' {}
+	await_consumers 10 1 "$q"
+	before=$(mebibytes VmHWM "$work_pid")
+	seq 100 | work-publish -q "$q" -l
+	await_log 'starting no job' work.err
+	echo "$(wc -l <runs) jobs, from $before to $(mebibytes VmHWM "$work_pid") MiB"
+	[ "$(wc -l <runs)" -le 30 ]
+	[ $(($(mebibytes VmHWM "$work_pid") - before)) -lt 24 ]
+}
+
+@test "the warning counts an output that is being forwarded, which is forwarded even above the limit" {
+	send -q "$q" job
+	run -0 limited worker -q "$q" -c 1 --forward "$q.next" -- printf %05000000d 1
+	[[ $output == *"worker: $warning"* ]]
+	[ "$(receive -q "$q.next" -c 1 -F %S)" -eq 5000000 ]
+}
+
 @test "a peek warns of the messages that it keeps because of their delivery limit" {
 	queue declare --queue-type quorum "$q"
 	limits_classic || skip "since 4.3 a peek does not count against the delivery limit"
@@ -110,7 +133,10 @@ expect_read_ahead() { # LEAST_MIB MOST_MIB ARG...
 }
 
 @test "messages that are done no longer count" {
-	send_bodies 36 200000 -q "$q"
+	send_bodies 48 200000 -q "$q"
+	queue declare "$q.next"
+	run -0 limited worker -q "$q" -c 12 -p 2 --forward "$q.next" cat
+	[ -z "$output" ]
 	run -0 limited worker -q "$q" -c 12 -p 2 true
 	[ -z "$output" ]
 	run -0 limited worker -q "$q" -c 12 -p 2 --batch 2 true

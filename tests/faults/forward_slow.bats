@@ -1,0 +1,80 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: MIT
+# Jobs of --forward, and outputs that wait for a full target, that outlast the broker's consumer timeout. The work queue
+# is a quorum queue, because RabbitMQ 4.3 has no such timeout on classic ones.
+# bats file_tags=harm
+# shellcheck disable=SC2154,SC2016 # variables of broker.bash and spawn; code for other shells
+
+bats_require_minimum_version 1.5.0
+load ../broker
+
+setup_file() { new_vhost; }
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	need_control ctl
+	be_impatient 2000 250 # an acknowledgement that crosses a timeout is lost, so leave it time
+	q=slow_$BATS_TEST_NUMBER
+	worker --setup -q "$q" --attempts 1
+	touch runs
+}
+
+teardown() {
+	touch go
+	end_spawned
+	be_patient
+}
+
+# The job notes its body in ./runs, waits for ./go, and echoes the body.
+start_stage() { # [OPTION...]
+	spawn stage worker -q "$q" --attempts 1 --forward "$q.next" "$@" -- sh -c 'body=$(cat); echo "$body" >>runs
+		until [ -e go ]; do sleep 0.02; done; printf %s "$body"'
+}
+
+await_timeout() { await_log 'broker requeued the' stage.err; }
+
+fill_target() {
+	queue declare "$q.next" --queue-type classic --max-length 1 --overflow reject-publish
+	send -q "$q.next" first
+	touch go
+}
+
+# No job is left or dead.
+finish() {
+	await 60 is_settled "$q"
+	kill -TERM "$stage_pid"
+	expect_status 0 stage
+	[ "$(depth "$q.dead")" -eq 0 ]
+}
+
+@test "a job with an id that outlasts the consumer timeout runs once, and its output is forwarded once" {
+	send -q "$q" --message-id m-1 task
+	start_stage
+	await_timeout
+	touch go
+	finish
+	[ "$(<runs)" = task ]
+	[ "$(receive -q "$q.next" --until-empty)" = task ]
+}
+
+@test "a job without an id that outlasts the consumer timeout is still forwarded" {
+	publish_pika '' "$q" task
+	start_stage
+	await_timeout
+	touch go
+	finish
+	[ "$(receive -q "$q.next" --until-empty | uniq)" = task ]
+}
+
+@test "a target that stays full beyond the consumer timeout makes no job run twice or fail" {
+	fill_target
+	seq 3 | work-publish -q "$q" -l
+	start_stage -P 2 --prefetch 3
+	await_timeout
+	await_log "cannot forward to queue '$q.next'" stage.err
+	spawn next receive -q "$q.next"
+	finish
+	await_depth 10 0 "$q.next"
+	await 10 eval '[ "$(sort -u next.out | xargs)" = "1 2 3 first" ]'
+	[ "$(sort runs | xargs)" = '1 2 3' ]
+}
