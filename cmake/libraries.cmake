@@ -51,7 +51,8 @@ if(APPLE)
   target_include_directories(flags INTERFACE ${PROJECT_SOURCE_DIR}/compat/macos)
 elseif(CMAKE_SYSTEM_NAME STREQUAL FreeBSD)
   target_include_directories(flags INTERFACE ${PROJECT_SOURCE_DIR}/compat/freebsd)
-  set(BSD md) # for sha256.h
+  find_library(MD md REQUIRED) # for sha256.h
+  set(BSD ${MD})
 else()
   find_package_for(BSD "libbsd-overlay;libmd")
 endif()
