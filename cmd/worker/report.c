@@ -150,7 +150,7 @@ report_totals(const struct worker *w)
 {
 	const struct counters *c = &w->counters;
 	int64_t given_up = queues_given_up(w), left = w->jobs_counted - c->succeeded - given_up;
-	char failures[64] = "", rest[64] = "";
+	char failures[64] = "", rest[64] = "", stage[POLICY_NAME + 16] = "";
 
 	if (c->started + c->failed == 0 || !(connect_verbose || tool_has_terminal()))
 		return;
@@ -160,8 +160,10 @@ report_totals(const struct worker *w)
 	if (left > 0 && !shutdown_has(&w->shutdown, SHUTDOWN_DRAINED))
 		snprintf(rest, sizeof rest, ", about %" PRId64 " left", left);
 	start_fresh_line();
-	tool_warn("%" PRId64 " job%s succeeded, %" PRId64 " given up%s%s", c->succeeded, plural((uint64_t)c->succeeded),
-	    given_up, rest, failures);
+	if (w->until_eof && w->nqueues == 1)	/* the stages of a pipeline share the terminal */
+		snprintf(stage, sizeof stage, " (queue '%s')", w->queues->name);
+	tool_warn("%" PRId64 " job%s succeeded, %" PRId64 " given up%s%s%s", c->succeeded,
+	    plural((uint64_t)c->succeeded), given_up, rest, failures, stage);
 }
 
 /* Called when one of these has changed; the first subscription makes it ready. */

@@ -61,6 +61,12 @@ write_stages() { # PAGE-THAT-FAILS
 	[ "$(cat log)" = ab ]
 }
 
+@test "the totals name the stage's queue" {
+	put a
+	run -0 worker -v -q "$queue" --until-eof -- true </dev/null
+	[ "${lines[-1]}" = "worker: 1 job succeeded, 0 given up (queue '$queue')" ]
+}
+
 @test "a time limit before the end of the input gives 1" {
 	mkfifo input
 	run -1 worker -q "$queue" --until-eof -W 2 -- true <>input
