@@ -25,7 +25,7 @@ struct folder {
 	bool		 sync;		/* each file before it gets its name */
 	bool		 unnamed;	/* what failed was to give a file its name */
 	bool		 warned;	/* the user was told that a message-id could not become a name */
-	bool		 peeks;		/* set by the caller: the messages stay queued, so a later run writes them again */
+	bool		 peeks;		/* set by the caller: a later run may write the same messages */
 	uint64_t	 count;		/* files that were begun */
 	int64_t		 at;		/* when the last one was, in microseconds since 1970 */
 	char		 draft[FOLDER_DRAFT_SIZE];	/* the name of the file that is being written */
