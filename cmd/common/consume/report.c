@@ -45,7 +45,7 @@ has_passed_over(const struct receiver *r)
 }
 
 static void
-collect_peek(const struct receiver *r, struct receiver_facts *f)
+collect_peek(const struct receiver *r, struct consume_facts *f)
 {
 	f->peek.interrupted = peek_was_interrupted(r->peek);
 	f->peek.alarmed = browse_alarmed(r->scan.browse);
@@ -53,10 +53,10 @@ collect_peek(const struct receiver *r, struct receiver_facts *f)
 	f->peek.stalled = has_stalled(r);
 }
 
-static struct receiver_facts
+static struct consume_facts
 collect_facts(const struct receiver *r, const struct rmq_error *error, int output_status)
 {
-	struct receiver_facts f = {
+	struct consume_facts f = {
 		.mode = r->plan->mode,
 		.count = limit_options.count,
 		.until_empty = limit_options.until_empty,
@@ -223,12 +223,12 @@ report_verdict(const struct receiver *r, const struct rmq_error *error, const bo
 int
 receiver_report(const struct receiver *r, const struct rmq_error *error)
 {
-	struct receiver_facts facts;
-	struct receiver_verdict verdict;
+	struct consume_facts facts;
+	struct consume_verdict verdict;
 
 	report_unexamined(r);
 	facts = collect_facts(r, error, report_output(r));
-	verdict = receiver_verdict_decide(&facts);
+	verdict = consume_verdict_decide(&facts);
 	report_verdict(r, error, verdict.prints);
 	if (verdict.by_signal)
 		loop_die(SIGINT);

@@ -6,7 +6,7 @@
 #include "tool/tool.h"
 
 static int
-judge_output(const struct receiver_facts *f, bool prints[])
+judge_output(const struct consume_facts *f, bool prints[])
 {
 	/* On a full disk, each restart would requeue the same messages, until a quorum queue dropped them. */
 	if (f->keeps_trying && f->only_requeued) {
@@ -18,14 +18,14 @@ judge_output(const struct receiver_facts *f, bool prints[])
 
 /* Duplicates may have filled --count.  That outranks a count that is not met, which would hide them. */
 static bool
-doubts_count(const struct receiver_facts *f)
+doubts_count(const struct consume_facts *f)
 {
 	return f->count >= 0 && f->repeats > 0;
 }
 
 /* The status of an outage promises that nothing is in doubt, so every doubt replaces it.  Other errors keep theirs. */
 static int
-judge_session(const struct receiver_facts *f, bool prints[])
+judge_session(const struct consume_facts *f, bool prints[])
 {
 	prints[LINE_SESSION] = true;
 	if (!f->outage)
@@ -40,7 +40,7 @@ judge_session(const struct receiver_facts *f, bool prints[])
 }
 
 static int
-judge_errors(const struct receiver_facts *f, bool prints[])
+judge_errors(const struct consume_facts *f, bool prints[])
 {
 	if (f->output_status != EX_OK)
 		return judge_output(f, prints);
@@ -59,7 +59,7 @@ judge_errors(const struct receiver_facts *f, bool prints[])
 
 /* Acks have no reply, so only an orderly close proves that the broker has got them. */
 static bool
-doubts_last_acks(const struct receiver_facts *f)
+doubts_last_acks(const struct consume_facts *f)
 {
 	bool acks_what_it_prints = mode_rule(f->mode, KIND_UNKNOWN).printed == ACK_WRITTEN;
 
@@ -67,7 +67,7 @@ doubts_last_acks(const struct receiver_facts *f)
 }
 
 static int
-judge_doubts(const struct receiver_facts *f, bool prints[])
+judge_doubts(const struct consume_facts *f, bool prints[])
 {
 	if (doubts_last_acks(f)) {
 		prints[LINE_LAST_ACKS] = true;
@@ -83,7 +83,7 @@ judge_doubts(const struct receiver_facts *f, bool prints[])
 }
 
 static int
-judge_peek(const struct receiver_facts *f, bool prints[])
+judge_peek(const struct consume_facts *f, bool prints[])
 {
 	if (f->mode != MODE_PEEK)
 		return EX_OK;
@@ -104,21 +104,21 @@ judge_peek(const struct receiver_facts *f, bool prints[])
 }
 
 static bool
-has_too_few(const struct receiver_facts *f)
+has_too_few(const struct consume_facts *f)
 {
 	return f->count >= 0 && f->taken < (uint64_t)f->count;
 }
 
 /* If the time ran out while the broker was refusing the program, the refusal gives the status. */
 static int
-refusal_or(const struct receiver_facts *f, int status)
+refusal_or(const struct consume_facts *f, int status)
 {
 	return f->refusal_status != EX_OK ? f->refusal_status : status;
 }
 
 /* Judges whether the run has reached the broker, and has got as many messages as it asked for. */
 static int
-judge_limits(const struct receiver_facts *f, bool prints[])
+judge_limits(const struct consume_facts *f, bool prints[])
 {
 	int status;
 
@@ -145,7 +145,7 @@ judge_limits(const struct receiver_facts *f, bool prints[])
 
 /* Whether a run that has reached the end may lack messages that no filter excluded. */
 static bool
-has_left_out(const struct receiver_facts *f)
+has_left_out(const struct consume_facts *f)
 {
 	if (f->passed_over)
 		return true;
@@ -156,7 +156,7 @@ has_left_out(const struct receiver_facts *f)
 }
 
 static int
-judge_until_done(const struct receiver_facts *f, bool prints[])
+judge_until_done(const struct consume_facts *f, bool prints[])
 {
 	if (!f->drained || f->output_pending) {
 		prints[LINE_CUT_SHORT] = true;
@@ -171,7 +171,7 @@ judge_until_done(const struct receiver_facts *f, bool prints[])
 
 /* Without --until-done, a signal leaves the status 0, so half a run would look like a whole one. */
 static bool
-warns_of_signal(const struct receiver_facts *f)
+warns_of_signal(const struct consume_facts *f)
 {
 	if (f->signal == 0 || !f->until_empty)
 		return false;
@@ -188,7 +188,7 @@ warns_of_signal(const struct receiver_facts *f)
 
 /* Judges a run without an error or doubt that SIGINT has not stopped. */
 static int
-judge_result(const struct receiver_facts *f, bool prints[])
+judge_result(const struct consume_facts *f, bool prints[])
 {
 	int status;
 
@@ -205,10 +205,10 @@ judge_result(const struct receiver_facts *f, bool prints[])
 	return EX_OK;
 }
 
-struct receiver_verdict
-receiver_verdict_decide(const struct receiver_facts *f)
+struct consume_verdict
+consume_verdict_decide(const struct consume_facts *f)
 {
-	struct receiver_verdict v = { 0 };
+	struct consume_verdict v = { 0 };
 
 	v.status = judge_errors(f, v.prints);
 	if (v.status == EX_OK)

@@ -20,7 +20,7 @@
 #include "consume/mode.h"
 
 /* The closing lines, in the order in which they are printed. */
-enum receiver_line {
+enum consume_line {
 	LINE_RESTART_UNSAFE,
 	LINE_NOT_A_STREAM,
 	LINE_CHECKPOINT,
@@ -34,10 +34,10 @@ enum receiver_line {
 	LINE_DISCONNECTED,
 	LINE_CUT_SHORT,		/* a signal or limit came before the end of the queue */
 	LINE_LEFT_OUT,
-	RECEIVER_LINES
+	CONSUME_LINES
 };
 
-struct receiver_facts {
+struct consume_facts {
 	/* Options. */
 	enum mode	 mode;
 	int64_t		 count;		/* --count; -1: none */
@@ -88,12 +88,12 @@ struct receiver_facts {
 	} peek;
 };
 
-struct receiver_verdict {
+struct consume_verdict {
 	int		 status;
 	bool		 by_signal;	/* the process must end by SIGINT */
-	bool		 prints[RECEIVER_LINES];
+	bool		 prints[CONSUME_LINES];
 };
 
-struct receiver_verdict receiver_verdict_decide(const struct receiver_facts *f);
+struct consume_verdict consume_verdict_decide(const struct consume_facts *f);
 
 #endif

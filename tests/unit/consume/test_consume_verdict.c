@@ -21,7 +21,7 @@
 static const struct row {
 	int		 status;
 	unsigned	 lines;
-	struct receiver_facts facts;
+	struct consume_facts facts;
 } rows[] = {
 	/* Limits. */
 	{ 0,  0, { TAKE, .timed_out = true } },
@@ -114,11 +114,11 @@ each_run_has_its_verdict(void **state)
 {
 	(void)state;
 	for (const struct row *r = rows; r < rows + sizeof rows / sizeof *rows; r++) {
-		const struct receiver_verdict v = receiver_verdict_decide(&r->facts);
+		const struct consume_verdict v = consume_verdict_decide(&r->facts);
 		int status = v.by_signal ? BY_SIGINT : v.status;
 		unsigned lines = 0;
 
-		for (unsigned line = 0; line < RECEIVER_LINES; line++)
+		for (unsigned line = 0; line < CONSUME_LINES; line++)
 			if (v.prints[line])
 				lines |= 1u << line;
 		if (status != r->status || lines != r->lines)
