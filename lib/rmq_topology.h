@@ -57,7 +57,15 @@ void		 rmq_declare_queue(struct rmq *mq, const struct rmq_queue *q);
 void		 rmq_declare_exchange(struct rmq *mq, const struct rmq_exchange *x);
 void		 rmq_bind(struct rmq *mq, const struct rmq_binding *b);
 const char	*rmq_named_queue(const struct rmq *mq);	/* the server-named queue's name; "" before RMQ_READY */
-/* Whether the broker has refused this queue's declaration as down, or is late with it.  No event reports that. */
-bool		 rmq_queue_seems_down(const struct rmq *mq, const char *name);
+
+/* What has kept the session from declaring a queue, or from subscribing to it.  No event reports that. */
+enum rmq_setup_problem {
+	RMQ_SETUP_NO_PROBLEM,
+	RMQ_SETUP_LATE,		/* the broker's answer has been awaited for seconds, or the wait has timed out */
+	RMQ_SETUP_DOWN,		/* the queue exists, but the broker says that it is down */
+	RMQ_SETUP_FAILED	/* the broker closed the connection with an internal error */
+};
+/* A problem lasts until the broker accepts the declaration.  It can still be read after the session has failed. */
+enum rmq_setup_problem rmq_setup_problem(const struct rmq *mq, const char *queue);
 
 #endif

@@ -31,6 +31,12 @@ rpc_backoff_nacked(struct rpc_backoff *b, struct rmq *mq, uint64_t line)
 	b->line = MAX(b->line, line);
 }
 
+void
+rpc_backoff_restart(struct rpc_backoff *b)
+{
+	b->since = rmq_now();
+}
+
 bool
 rpc_backoff_is_active(const struct rpc_backoff *b, const struct rmq *mq)
 {

@@ -9,6 +9,14 @@
 #include "rpc/run.h"
 #include "settle/duplicate.h"
 
+/* A reply shows that the servers are at work, so the limits of --idle-timeout and --retry-time start again. */
+static void
+note_progress(struct rpc_run *run)
+{
+	run->active_at = rmq_now();
+	rpc_backoff_restart(&run->backoff);
+}
+
 void
 rpc_take_reply(struct rpc_run *run, const struct rmq_delivery *d)
 {
@@ -18,6 +26,10 @@ rpc_take_reply(struct rpc_run *run, const struct rmq_delivery *d)
 
 	if (!rpc_reply_decode(&run->out, run->mq, d, &p))
 		return;
+	if (reply_queue_is_earlier_id(&run->queue, p.correlation_id)) {
+		note_progress(run);
+		return;
+	}
 	if ((number = reply_queue_line(&run->queue, p.correlation_id)) == 0)
 		run->ignored = true;
 	if ((r = requests_find(&run->requests, number)) == NULL)
@@ -28,7 +40,7 @@ rpc_take_reply(struct rpc_run *run, const struct rmq_delivery *d)
 		output_fail(&run->out, ENOMEM);
 	else
 		requests_settle(&run->requests, r, outcome_failed(p.headers) ? REQUEST_FAILED : REQUEST_SUCCEEDED);
-	run->active_at = rmq_now();
+	note_progress(run);
 }
 
 static void

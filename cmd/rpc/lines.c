@@ -59,7 +59,7 @@ close_run(struct rpc_run *run)
 	run->failed_publishes = count_failed_publishes(run->mq);
 	rmq_set_flow(run->mq, RMQ_FLOW_HOLD);
 	rmq_stop_retrying(run->mq);
-	if (run->link.was_up && !rmq_is_outage(rmq_error(run->mq)->status))
+	if (run->queue.state == REPLY_QUEUE_IN_USE && !rmq_is_outage(rmq_error(run->mq)->status))
 		reply_queue_delete(&run->queue, usable ? run->mq : NULL, run->config);
 }
 
@@ -90,7 +90,6 @@ on_event(struct rpc_run *run, const struct rmq_event *e)
 {
 	bool is_resubscription = e->taken_back || (e->type == RMQ_READY && run->link.taken_back);
 	const char *words = link_event(&run->link, e);
-	struct rmq_error why;
 
 	if (words != NULL && !is_resubscription && (e->type == RMQ_BLOCKED || connect_verbose || tool_has_terminal())) {
 		tool_warn("%s", words);
@@ -98,8 +97,8 @@ on_event(struct rpc_run *run, const struct rmq_event *e)
 	}
 	if (e->type == RMQ_READY && run->active_at < 0)
 		run->active_at = rmq_now();
-	if ((e->type == RMQ_READY || e->type == RMQ_ANSWERED) && !rpc_target_check(&run->target, run->mq, e, &why))
-		rpc_fail(run, status_of(why.status), "cannot call %s: %s", run->target.what->name, why.text);
+	if (e->type == RMQ_READY || e->type == RMQ_SUBSCRIBED || e->type == RMQ_ANSWERED)
+		rpc_prepare(run, e);
 	else if (e->type == RMQ_RETURNED)
 		rpc_undelivered(run, e->cookie, EX_NOUSER, rmq_bytes(route_explain(e)));
 	else if (e->type == RMQ_REFUSED)
@@ -115,13 +114,12 @@ on_event(struct rpc_run *run, const struct rmq_event *e)
 static bool
 is_reconnecting(const struct rpc_run *run)
 {
-	return run->link.was_up && !run->link.up;
+	return run->queue.state == REPLY_QUEUE_IN_USE && !run->link.up;
 }
 
 static void
 take_events(struct rpc_run *run)
 {
-	const struct rmq_error *error = rmq_error(run->mq);
 	struct rmq_event e;
 	uint64_t last_tag = 0;
 
@@ -134,13 +132,19 @@ take_events(struct rpc_run *run)
 		}
 	if (last_tag != 0)
 		rmq_ack(run->mq, last_tag, true);
-	if (is_reconnecting(run))
-		reply_queue_check_node(&run->queue, run->mq);
+}
+
+static void
+check_session(struct rpc_run *run)
+{
+	const struct rmq_error *error = rmq_error(run->mq);
+
+	reply_queue_watch(&run->queue, run->mq, is_reconnecting(run));
 	if (!rmq_failed(run->mq))
 		return;
 	if (error->status == RMQ_NO_DESTINATION && run->link.taken_back)	/* The consumer was cancelled. */
 		reply_queue_vanished(&run->queue);
-	rpc_fail(run, status_of(error->status), "%s", reply_queue_explain(&run->queue, error, run->link.was_up));
+	rpc_fail(run, status_of(error->status), "%s", reply_queue_explain(&run->queue, error));
 	close_run(run);
 }
 
@@ -249,8 +253,11 @@ take_turn(struct rpc_run *run)
 {
 	const struct requests *q = &run->requests;
 
-	if (!q->closed)
+	if (!q->closed) {
 		take_events(run);
+		rpc_check_reply_queue(run);
+		check_session(run);
+	}
 	check_times(run);
 	if (run->signal != 0)
 		interrupt(run);
@@ -301,12 +308,8 @@ open_files(struct rpc_run *run)
 static void
 start(struct rpc_run *run)
 {
-	struct rmq_config config = *run->config;
-
-	rpc_backoff_init(&run->backoff, &config, run->target.what->queue != NULL);
 	progress_start(!isatty(run->in->fd) && (progress_beside_output() || (run->out.escape && print_is_plain())));
-	run->mq = connect_open(&config);
-	reply_queue_open(&run->queue, run->mq, run->config, lines_options.reply_queue_type);
+	rpc_connect(run);
 }
 
 static int
@@ -338,7 +341,7 @@ finish(struct rpc_run *run)
 int
 lines_call(const struct rmq_config *config, const struct call *what, struct input *in)
 {
-	struct rpc_run run = { .config = config, .in = in, .active_at = -1, .exit_by = -1, .warning_ms = WARNING_MS,
+	struct rpc_run run = { .config = config, .in = in, .exit_by = -1, .warning_ms = WARNING_MS,
 	    .target = { .what = what, .keeps_trying = config->keep_trying },
 	    .deadline = what->limit >= 0 ? rmq_now() + what->limit : -1 };
 	int status;

@@ -63,6 +63,15 @@ rpc_save_mark(struct rpc_run *run)
 	rpc_check_rejects(run);
 }
 
+void
+rpc_save_reply_queue(struct rpc_run *run)
+{
+	if (!run->requests.gapless || run->queue.is_reused)
+		return;
+	checkpoint_set_reply_queue(&run->checkpoint, reply_queue_uuid(&run->queue));
+	rpc_save_mark(run);
+}
+
 int
 rpc_batch_status(const struct rpc_run *run)
 {

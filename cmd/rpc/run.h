@@ -33,12 +33,17 @@ struct rpc_run {
 	struct rpc_backoff backoff;
 	uint64_t	 failed_publishes;	/* when the run was closed */
 	int64_t		 warning_ms;	/* the silence that gets a warning; 0 after the warning */
-	bool		 ignored;	/* a reply had no correlation-id of this run */
+	bool		 ignored;	/* a reply had no correlation-id of this or an earlier run */
 	/* Times of rmq_now(); -1: none. */
-	int64_t		 active_at;	/* the last reply, or the start of the wait for one */
+	int64_t		 active_at;	/* the last reply, also to an earlier run, or the start of the wait for one */
 	int64_t		 deadline;	/* of -W */
 	int64_t		 exit_by;	/* set by a signal, a time limit or a failed output */
 };
+
+/* setup.c */
+void	rpc_connect(struct rpc_run *run);
+void	rpc_prepare(struct rpc_run *run, const struct rmq_event *e);	/* for RMQ_READY, RMQ_SUBSCRIBED, RMQ_ANSWERED */
+void	rpc_check_reply_queue(struct rpc_run *run);	/* replaces the session if another reply queue is needed */
 
 /* feed.c */
 bool	rpc_may_send(const struct rpc_run *run);
@@ -60,6 +65,7 @@ bool	rpc_mark_is_at_end(const struct rpc_run *run);
 void	rpc_pass_line(struct rpc_run *run, const struct request *r);
 int64_t	rpc_mark_time(const struct rpc_run *run);	/* when rpc_save_mark() is due; -1: never */
 void	rpc_save_mark(struct rpc_run *run);
+void	rpc_save_reply_queue(struct rpc_run *run);	/* stores a new queue's name in the checkpoint, if there is one */
 int	rpc_batch_status(const struct rpc_run *run);	/* 1 if any run had a failed line; mentions earlier ones */
 
 /* report.c */

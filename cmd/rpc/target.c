@@ -29,6 +29,8 @@ on_count(struct rpc_target *t, struct rmq *mq, const struct rmq_event *e, struct
 		return rmq_fail(why, RMQ_UNAVAILABLE, 0, "it has no consumers; start the server first");
 	if (unserved)
 		tool_warn("warning: %s has no consumers yet; waiting for a server", t->what->name);
+	if (e->count == RMQ_COUNT_EXACT)
+		t->backlog = e->messages;
 	t->found = true;
 	return true;
 }

@@ -13,6 +13,7 @@ struct rpc_target {
 	bool		 asked;
 	bool		 found;		/* the check has passed, so requests may be sent */
 	unsigned	 recounts;
+	uint32_t	 backlog;	/* the queue's ready messages at the check; 0 also if that is unknown */
 };
 
 /* Call it for RMQ_READY and RMQ_ANSWERED.  Returns false, and sets `why', if the target cannot be called. */

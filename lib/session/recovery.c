@@ -309,6 +309,8 @@ recovery_down(struct rmq *mq)
 	}
 	if (e.refusal.kind == RMQ_REFUSAL_CONSUMER_LIMIT)
 		consumers_limited(mq->consumers);
+	if (e.code == AMQP_INTERNAL_ERROR)
+		steps_note_problem(mq, RMQ_SETUP_FAILED);
 	suspect_record(mq, &e);
 	if (!avoidable && fail_on_poison(mq, &loss))
 		return;
@@ -338,6 +340,7 @@ give_up(struct rmq *mq, const char *why)
 	bool tried_before = !mq->was_ready && mq->attempts > 1 && !mq->config.keep_trying;
 	const char *before = tried_before ? mq->trouble : "", *hint = connection_port_hint(&mq->connection);
 
+	steps_note_problem(mq, RMQ_SETUP_LATE);
 	connection_down(&mq->connection, RMQ_UNAVAILABLE, 0, "no answer from %s: %s%s%s%s", mq->connection.peer, why,
 	    strstr(before, hint) == NULL ? hint : "", tried_before ? "; before that: " : "", before);
 	recovery_down(mq);

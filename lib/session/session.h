@@ -281,6 +281,7 @@ void	write_sample(struct rmq *mq, int64_t now);	/* tells movement.h how far the 
 /* steps.c: what the caller declares */
 const char *steps_bound_exchange(const struct rmq *mq);	/* of the server-named queue, or NULL */
 struct step *steps_find_queue(const struct rmq *mq, struct rmq_bytes name);	/* NULL: none, or it was skipped */
+void	steps_note_problem(struct rmq *mq, enum rmq_setup_problem problem);	/* of the oldest unanswered request */
 bool	steps_have_binding(const struct rmq *mq, const struct step_request *declaration);
 void	steps_free(struct rmq *);
 

@@ -112,7 +112,7 @@ report_difference(struct rmq *mq, struct step *s, struct rmq_bytes text)
 bool
 step_accepted(struct rmq *mq, struct step *s)
 {
-	s->history.down = false;
+	s->history.problem = RMQ_SETUP_NO_PROBLEM;
 	if (s->attempt.look_first) {
 		s->attempt.look_first = false;
 		return false;
@@ -184,7 +184,7 @@ step_refused(struct rmq *mq, struct step *s, const struct refusal *r)
 	    .release = rmq_server_release(mq) };
 	struct step_decision d = step_decide(s, r, &facts);
 
-	s->history.down = r->cause.kind == RMQ_REFUSAL_QUEUE_DOWN;
+	s->history.problem = r->cause.kind == RMQ_REFUSAL_QUEUE_DOWN ? RMQ_SETUP_DOWN : RMQ_SETUP_NO_PROBLEM;
 	if (!facts.temporary && !s->attempt.look_first && describe_refused(s, r))
 		return true;
 	s->attempt.tries += !s->attempt.look_first;

@@ -3,7 +3,8 @@
  * step - a declaration or binding that each connection repeats
  *
  * Its state is divided by lifetime.  steps.c creates a step, topology.c sends it, and step.c changes it.  There are
- * two exceptions: absent.c writes `deleted', and topology.c adapts `arguments'.  To "look" is to declare passively.
+ * three exceptions: absent.c writes `deleted', steps.c also writes `problem', and topology.c adapts `arguments'.  To
+ * "look" is to declare passively.
  */
 #ifndef RMQ_STEP_H
 #define RMQ_STEP_H
@@ -50,7 +51,7 @@ struct step_history {
 	bool		 was_missing;		/* a look found nothing, and the creation is not yet reported */
 	bool		 existed;		/* an earlier connection found or created the queue */
 	bool		 cancelled;		/* the broker ended the queue's consumer, which is not back yet */
-	bool		 down;			/* the last answer was that the queue is down */
+	enum rmq_setup_problem problem;		/* the latest since the broker accepted the step */
 	bool		 deleted;		/* the caller has asked to delete the queue */
 };
 

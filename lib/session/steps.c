@@ -119,16 +119,38 @@ steps_find_queue(const struct rmq *mq, struct rmq_bytes name)
 	return s;
 }
 
+/* Returns the step that the oldest unanswered request declares or subscribes to, or NULL. */
+static struct step *
+awaited_step(const struct rmq *mq)
+{
+	if (mq->nawaited == 0)
+		return NULL;
+	if (mq->awaited[0].reply == AMQP_BASIC_CONSUME_OK_METHOD && mq->awaited[0].consumer != NULL)
+		return steps_find_queue(mq, rmq_bytes(consumer_status(mq->awaited[0].consumer).queue));
+	return mq->awaited[0].step;
+}
+
+void
+steps_note_problem(struct rmq *mq, enum rmq_setup_problem problem)
+{
+	struct step *s = awaited_step(mq);
+
+	if (s != NULL)
+		s->history.problem = problem;
+}
+
 /* With Khepri, the broker takes a minute to refuse the declaration of a queue whose node was killed. */
-bool
-rmq_queue_seems_down(const struct rmq *mq, const char *name)
+enum rmq_setup_problem
+rmq_setup_problem(const struct rmq *mq, const char *queue)
 {
 	enum { LATE_MS = 2000 };
-	const struct step *s = steps_find_queue(mq, rmq_bytes(name));
-	const struct awaited *oldest = mq->nawaited > 0 ? &mq->awaited[0] : NULL;
+	const struct step *s = steps_find_queue(mq, rmq_bytes(queue));
 
-	return s != NULL &&
-	    (s->history.down || (oldest != NULL && oldest->step == s && rmq_now() - oldest->asked_at >= LATE_MS));
+	if (s == NULL)
+		return RMQ_SETUP_NO_PROBLEM;
+	if (s == awaited_step(mq) && rmq_now() - mq->awaited[0].asked_at >= LATE_MS)
+		return RMQ_SETUP_LATE;
+	return s->history.problem;
 }
 
 static bool

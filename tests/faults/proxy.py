@@ -16,6 +16,8 @@ usage: proxy.py                 one connection, and no other one after it
                                 first or about the N-th time
        proxy.py --outage CLASS.METHOD[@N][:SECS]  once: cuts the connection at that point, and stalls new ones so long
        proxy.py --ignore TEXT   the broker ignores arguments with this in their name, as RabbitMQ 3.9 does a stream offset
+       proxy.py --quorum refuse|ignore  as a cluster without a majority: the declaration of a quorum queue closes the
+                                connection with an internal error, or is never answered
        proxy.py --rate BYTES    a thin link: each connection carries so many bytes a second in each direction
        proxy.py --trace FILE    appends "subscribed" for each subscription, "rejected" for each basic.reject,
                                 "acked" for each basic.ack,
@@ -35,7 +37,7 @@ import urllib.parse
 
 METHOD, HEADER, HEARTBEAT = 1, 2, 8
 CONNECTION_OPEN_OK, CHANNEL_CLOSE, CONSUME_OK, DELIVER = (10, 41), (20, 40), (60, 21), (60, 60)
-ACK, REJECT, NACK = (60, 80), (60, 90), (60, 120)
+QUEUE_DECLARE_OK, ACK, REJECT, NACK = (50, 11), (60, 80), (60, 90), (60, 120)
 
 
 class HalfOpen(Exception):
@@ -122,6 +124,11 @@ class Silence:
         return kind != HEARTBEAT and channel == self.channel
 
 
+def internal_error(text):
+    close = struct.pack(f">HHH{len(text) + 1}pHH", 10, 50, 541, text, 0, 0)
+    return struct.pack(">BHI", METHOD, 0, len(close)) + close + b"\xce"
+
+
 class Poison(Silence):
     """The frames of the broker before the first that has the text, and then connection.close."""
 
@@ -136,8 +143,7 @@ class Poison(Silence):
         was_closed, passed = self.closed, super().__call__(data)
         if self.closed == was_closed:
             return passed
-        close = struct.pack(">HHH15pHH", 10, 50, 541, b"INTERNAL_ERROR", 0, 0)
-        return passed + struct.pack(">BHI", METHOD, 0, len(close)) + close + b"\xce"
+        return passed + internal_error(b"INTERNAL_ERROR")
 
 
 class Reset(Poison):
@@ -308,6 +314,28 @@ class Ignore:
         return data.replace(self.name, self.name.upper())
 
 
+class NoQuorum(Silence):
+    """Drops the broker's frames from its answer to the declaration of a quorum queue on."""
+
+    def __init__(self, how):
+        self.refuses, self.rest, self.asked, self.stuck = how == "refuse", b"", False, False
+
+    def requests(self, data):
+        self.asked = self.asked or b"x-queue-typeS\0\0\0\x06quorum" in data
+        return data
+
+    def keeps(self, frame):
+        is_answer = frame[0] == METHOD and struct.unpack_from(">HH", frame, 7) == QUEUE_DECLARE_OK
+        self.stuck = self.stuck or (self.asked and is_answer)
+        return self.stuck
+
+    def __call__(self, data):
+        was_stuck, passed = self.stuck, super().__call__(data)
+        if self.refuses and self.stuck and not was_stuck:
+            return passed + internal_error(b"INTERNAL_ERROR - Cannot declare quorum queue")
+        return passed
+
+
 class Throttle:
     """Delays each piece by the time that it takes at the given rate."""
 
@@ -347,6 +375,10 @@ def main():
         if how == "--amqproxy":
             amqproxy = AMQProxy(client, float(value))
             connect(client, amqproxy.answers, amqproxy.requests)
+            continue
+        if how == "--quorum":
+            no_quorum = NoQuorum(value)
+            connect(client, no_quorum, no_quorum.requests)
             continue
         if how == "--trace":
             counted = set()

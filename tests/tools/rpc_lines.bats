@@ -29,7 +29,7 @@ serve() {
 }
 
 write_input() { printf '%s\n' "$@" >in; }
-call() { rpc-call -q "$q" -l "$@"; }
+call() { rpc-call -q "$q" -l -W 120 "$@"; } # The limit makes a case fail, where it would otherwise hang.
 spawn_caller() { spawn caller rpc-call -q "$q" -l "$@"; }
 have_started() { [ -e reply-to ] && [ "$(wc -l <reply-to)" -ge "$1" ]; } # N
 
@@ -298,19 +298,21 @@ have_started() { [ -e reply-to ] && [ "$(wc -l <reply-to)" -ge "$1" ]; } # N
 	serve
 	rest=${AMQP_URL##*@}
 	two_hosts=${AMQP_URL%"$rest"}${rest%%/*},$rest
-	while read -r url type options; do
+	quorum='"x-queue-type": "quorum", "x-consumer-disconnected-timeout": 1000'
+	while IFS='|' read -r arguments options; do
 		rm -f reply-to
-		# shellcheck disable=SC2086 # none or one
-		AMQP_URL=$url spawn_caller -f <(echo slow) $options
+		# shellcheck disable=SC2086 # several options
+		spawn_caller -f <(echo slow) $options
 		await 10 test -s reply-to
-		declare_queue "$(<reply-to)" "{\"x-expires\": 1800000, \"x-queue-type\": \"$type\"}"
+		declare_queue "$(<reply-to)" "{\"x-expires\": 1800000, $arguments}"
 		touch go
 		expect_status 0 caller
 		rm go
 	done <<-END
-		$two_hosts quorum
-		$two_hosts classic --reply-queue-type=classic
-		$AMQP_URL quorum --reply-queue-type=quorum
+		$quorum|-u $two_hosts
+		$quorum|-u $AMQP_URL -u $AMQP_URL
+		"x-queue-type": "classic"|-u $two_hosts --reply-queue-type=classic
+		$quorum|--reply-queue-type=quorum
 	END
 }
 
@@ -390,6 +392,36 @@ declare_bounded() { # LIMIT [ARGUMENT]
 	write_input a
 	spawn_caller -f in --retry-time 16
 	strictly expect_status 75 caller 28
+}
+
+# bats test_tags=slow,timing
+@test "a full quorum queue, which takes nothing until a fifth of it has drained, is retried while replies come" {
+	q=$q.bounded
+	declare_queue "$q" '{"x-queue-type": "quorum", "x-max-length": 100, "x-overflow": "reject-publish"}'
+	mkfifo in
+	exec 7<>in
+	spawn_caller -f in --window 200 --retry-time 2 -W 60 7>&-
+	seq 101 >&7
+	await_depth 10 101 "$q"
+	spawn server rpc-server -q "$q" --declare=passive --prefetch 1 -- sh -c 'read -r n
+		[ "$n" -gt 20 ] || sleep 0.2; echo "$n"' 7>&-
+	seq 102 110 >&7
+	exec 7>&-
+	expect_status 0 caller
+	grep retrying caller.err
+	seq 110 | cmp - caller.out
+}
+
+# bats test_tags=slow,timing
+@test "a line that is refused for good is given up, also after an earlier line was confirmed" {
+	declare_bounded 1
+	mkfifo in
+	exec 7<>in
+	spawn_caller -f in --retry-time 1 -W 60
+	echo taken >&7
+	await_depth 10 1 "$q"
+	echo refused >&7
+	strictly await_log "cannot send line 2 ('refused')" caller.err 20
 }
 
 @test "no new line is sent while one is refused" {
