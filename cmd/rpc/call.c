@@ -348,9 +348,15 @@ report_silent_hosts(struct caller *c, double secs)
 {
 	const struct hosts *from = &c->what->from;
 
-	for (const struct host *h = from->items; h < from->items + from->count; h++)
-		if (!h->replied)
-			tool_warn("no reply from host '%s' within %g s", h->name, secs);
+	for (size_t i = 0; i < from->count; i++)
+		if (!from->items[i].replied)
+			tool_warn("no reply from host '%s' within %g s", from->items[i].name, secs);
+}
+
+static void
+end_with_silent_hosts(struct caller *c, double secs)
+{
+	report_silent_hosts(c, secs);
 	c->over = true;
 	c->status = EX_FEWER;
 }
@@ -367,10 +373,12 @@ check_time(struct caller *c)
 
 	if (deadline(c) < 0 || rmq_now() < deadline(c))
 		return;
+	if (c->replies == 0 && in_doubt(c) && !progress.uploading)
+		report_silent_hosts(c, secs);
 	if (c->replies > 0 && c->what->replies == CALL_ALL)
 		c->stage = ANSWERED;
 	else if (c->replies > 0 && c->what->from.count > 0)
-		report_silent_hosts(c, secs);
+		end_with_silent_hosts(c, secs);
 	else if (c->replies > 0)
 		fail(c, EX_FEWER, "only %jd of %jd replies from %s within %g s%s", (intmax_t)c->replies,
 		    (intmax_t)c->what->replies, c->what->name, secs, c->ignored != NULL ? c->ignored : "");

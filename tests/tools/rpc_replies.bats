@@ -86,14 +86,26 @@ rpc-call: no reply from host 'dead' within 5 s" ]
 }
 
 # bats test_tags=slow,timing
-@test "--from ignores other replies with one warning, and gives 75 if no listed host replies" {
-	run -75 --separate-stderr ask --from c -W 4 now
-	[[ -z $output && ${#stderr_lines[@]} -eq 2 && $stderr == *'no reply from exchange'* ]]
+@test "--from ignores other replies with one warning, and names the hosts and gives 75 if no listed one replies" {
+	run -75 --separate-stderr ask --from c,d -W 4 now
+	[[ -z $output && ${#stderr_lines[@]} -eq 4 && $stderr == *'no reply from exchange'* ]]
+	[[ $stderr == *"no reply from host 'c' within 4 s"*"no reply from host 'd' within 4 s"* ]]
 	[[ $stderr == *"warning: ignored a reply from host '"[ab]"', which --from does not list"* ]]
 	end_spawned
 	serve nameless -- false
 	run -75 ask --from c -W 4 now
 	[[ $output == *"warning: ignored a reply without the header 'host'; give each server -H host=NAME"* ]]
+}
+
+# bats test_tags=slow,timing
+@test "a large reply that is still unread at the time limit of --from is written whole" {
+	serve big -H host=big -- head -c 1000000 /dev/zero
+	mkfifo out
+	exec 7<>out
+	spawn caller sh -c "exec rpc-call -e $x --from big,dead --raw -W 3 now >out"
+	await_log "no reply from host 'dead'" caller.err
+	[ "$(timeout 20 head -c 1000000 <&7 | wc -c)" -eq 1000000 ]
+	expect_status 1 caller
 }
 
 @test "--from gives 75 if the connection is lost after some replies" {
