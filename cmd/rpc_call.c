@@ -106,7 +106,7 @@ choose_mode(void)
 	if (input_options.lines && what.replies != 0)
 		tool_usage("-l and --replies exclude each other");
 	if (!input_options.lines && of_lines != NULL)
-		tool_usage("--%s needs -l", of_lines->name);
+		tool_usage("--%s needs -l, which sends a request for each line", of_lines->name);
 	if (what.from.count > 0) {
 		hosts_sort(&what.from);
 		what.replies = (int64_t)what.from.count;
