@@ -301,6 +301,8 @@ static void
 open_files(struct rpc_run *run)
 {
 	print_open(&run->out, &run->folder, run->requests.gapless, REPLIES_PER_SYNC);
+	if (run->requests.gapless)
+		output_guard(&run->out);
 	rejects_open(&run->rejects, lines_options.reject_file, run->in);
 	check_output(run);
 }
@@ -333,7 +335,7 @@ finish(struct rpc_run *run)
 		rpc_save_mark(run);
 	rpc_summarize(run, withheld, refused, input_remains);
 	if (run->out.error != 0 && (run->signal == 0 || run->out.error != EPIPE))
-		requests_stop(&run->requests, print_failed(&run->out));
+		requests_stop(&run->requests, rpc_output_failed(run));
 	requests_stop(&run->requests, rpc_batch_status(run));
 	return requests_status(&run->requests, withheld, input_remains);
 }

@@ -1,12 +1,35 @@
 /* SPDX-License-Identifier: MIT */
 /* Moves and saves the mark of rpc-call -l --checkpoint.  Each line before it is in the output or in the reject file. */
+#include <sys/stat.h>
+
 #include <errno.h>
 
 #include "connect/connect.h"
 #include "output/print.h"
 #include "rpc/run.h"
+#include "tool/hint.h"
 #include "tool/plural.h"
 #include "tool/tool.h"
+
+bool
+rpc_output_is_overwritten(const struct rpc_run *run)
+{
+	return run->out.kind == OUTPUT_FILE && !run->out.appends;
+}
+
+/* This is only a hint, because a script that collects the output after each run looks the same. */
+static void
+check_erased_results(const struct rpc_run *run)
+{
+	uintmax_t done = run->mark.lines;
+	struct stat st;
+
+	if (done == 0 || !rpc_output_is_overwritten(run))
+		return;
+	if (fstat(run->out.fd, &st) == 0 && st.st_size == 0)
+		HINT_ONCE("warning: the output lacks the results of %ju earlier line%s; if > has erased them, delete "
+		    "'%s' to start over, and use >>", done, plural(done), run->checkpoint.state.path);
+}
 
 bool
 rpc_open_mark(struct rpc_run *run)
@@ -15,6 +38,7 @@ rpc_open_mark(struct rpc_run *run)
 
 	checkpoint_open(c, CHECKPOINT_BATCH, lines_options.checkpoint, run->in);
 	run->mark = input_position(run->in);
+	check_erased_results(run);
 	if (c->resumed && rpc_mark_is_at_end(run)) {
 		if (connect_verbose || tool_has_terminal())
 			tool_warn("the batch is finished; to run it again, delete '%s'", c->state.path);

@@ -66,6 +66,7 @@ void	rpc_pass_line(struct rpc_run *run, const struct request *r);
 int64_t	rpc_mark_time(const struct rpc_run *run);	/* when rpc_save_mark() is due; -1: never */
 void	rpc_save_mark(struct rpc_run *run);
 void	rpc_save_reply_queue(struct rpc_run *run);	/* stores a new queue's name in the checkpoint, if there is one */
+bool	rpc_output_is_overwritten(const struct rpc_run *run);	/* whether it is a file that was opened with > */
 int	rpc_batch_status(const struct rpc_run *run);	/* 1 if any run had a failed line; mentions earlier ones */
 
 /* report.c */
@@ -73,6 +74,7 @@ int	rpc_batch_status(const struct rpc_run *run);	/* 1 if any run had a failed li
 void	rpc_fail(struct rpc_run *run, int status, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 bool	rpc_can_report(int wait_ms);	/* whether standard error takes a line without blocking */
 void	rpc_check_rejects(struct rpc_run *run);
+int	rpc_output_failed(const struct rpc_run *run);	/* as print_failed() */
 const char *rpc_line_name(const struct request *r);	/* "line 7 ('its beginning')"; valid until the next call */
 const char *rpc_awaited(const struct rpc_run *run);	/* the oldest awaited line, and possible causes; likewise */
 void	rpc_show_progress(const struct rpc_run *run);

@@ -26,7 +26,7 @@ teardown() {
 }
 
 write_input() { printf '%s\n' "$@" >in; }
-batch() { rpc-call "${options[@]}" "$@" >>results; }
+batch() { rpc-call "${options[@]}" -W 120 "$@" >>results; }
 spawn_batch() { spawn caller sh -c 'exec rpc-call "$@" >>results' sh "${options[@]}" "$@"; }
 has_passed() { grep -qs "\"records\": $1," state; } # LINES
 
@@ -141,6 +141,38 @@ has_passed() { grep -qs "\"records\": $1," state; } # LINES
 	touch go
 	run -1 batch
 	[ "$(xargs <results), $(<failed)" = 'a slow, slow' ]
+}
+
+@test "an output file that is deleted during the run gives 74, and the advice brings its results back" {
+	write_input a slow
+	spawn_batch
+	await 10 has_passed 1
+	rm results
+	touch go
+	expect_status 74 caller
+	grep -F "standard output: its file was deleted; if the results up to line 1 are lost, delete 'state' to" caller.err
+	run -1 grep 'same command' caller.err
+	has_passed 1
+	rm state
+	batch
+	cmp in results
+}
+
+@test "a stopped batch that writes with > is told to use >>, and only a terminal is warned of erased results" {
+	write_input a slow
+	spawn caller rpc-call "${options[@]}"
+	await 10 has_passed 1
+	kill -TERM "$caller_pid"
+	expect_status 143 caller
+	grep -F '; the same command with >> in place of > continues the batch' caller.err
+	touch go
+	run -0 on_terminal "rpc-call ${options[*]} >>caller.out"
+	[[ $output != *warning* ]]
+	cmp in caller.out
+	run -0 on_terminal "rpc-call ${options[*]} >results"
+	[[ $output == *"warning: the output lacks the results of 2 earlier lines; if > has erased them, delete 'state'"* ]]
+	run -0 sh -c 'exec rpc-call "$@" >results' sh "${options[@]}"
+	[ -z "$output" ]
 }
 
 @test "a sender and a batch refuse each other's checkpoint" {
