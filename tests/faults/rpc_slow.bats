@@ -113,6 +113,21 @@ answers() { receive -q answers --until-empty -F '%{correlation-id}:%s\n' | sort 
 	[ "$(answers)" = 'a:7 b:7' ]
 }
 
+@test "of two running requests that differ only in their correlation-id, a redelivery joins its own job" {
+	request a 7
+	request b 7
+	spawn s rpc_server -q rpc_queue --delivery-limit 20 -P 3 -- sh -c 'echo >>runs
+		until [ -e go ] || [ -e "go.$AMQP_CORRELATION_ID" ]; do sleep 0.02; done; cat'
+	await 60 has_run 2
+	# At the timeout, another consumer takes the first request, so that only the second comes back.
+	[ "$(receive -q rpc_queue -c 1 --prefetch 1 -W 60 -F '%{correlation-id}')" = a ]
+	be_patient
+	await_depth 60 0 rpc_queue
+	touch go.b
+	await 60 is_settled rpc_queue
+	[ "$(answers) $(wc -l <runs)" = 'b:7 2' ]
+}
+
 @test "a request whose job the server ended at the consumer timeout is not answered, and runs again" {
 	request a 7
 	serve --on-lost kill
