@@ -29,7 +29,8 @@ teardown() {
 	heal_cluster
 }
 
-# The caller is on node 1, and its server on node 2. The jobs from 300 on wait while the file "hold" exists.
+# The caller is on node 1, and its server on node 2. The jobs from 300 on wait while the file "hold" exists,
+# unless NAME.go does too.
 start_batch() { # NAME OPTION...
 	local q=$1$BATS_TEST_NUMBER url
 	url=$("$cluster" url 2 3)
@@ -38,9 +39,10 @@ start_batch() { # NAME OPTION...
 	spawn "$1_server" "$cluster" enter rpc-server -u "$url" -q "$q" --resident -P 4 -- sh -c '
 		while read -r id envelope; do
 			n=${envelope##*\"payload\":\"} n=${n%%\"*}
-			while [ "$n" -ge 300 ] && [ -e hold ]; do sleep 0.05; done
+			while [ "$n" -ge 300 ] && [ -e hold ] && [ ! -e "$0.go" ]; do sleep 0.05; done
 			echo "$id 0 $n" >&3
-		done'
+			echo "$n" >>"$0.runs"
+		done' "$1"
 	spawn "$1" "$cluster" enter rpc-call -q "$q" -l -f in "${@:2}"
 	await_log '^299$' "$1.out"
 }
@@ -68,9 +70,29 @@ quorum_batches_are_exact() {
 @test "when the caller's node stays down, every reply comes once, and a classic reply queue is named as the cause" {
 	start_quorum_batches
 	start_batch classic -u "$balanced" --retry-time 30
+	start_batch impatient -u "$("$cluster" url 1 2)" --checkpoint state --reject-file failed --idle-timeout 50
+	# Its next replies are on their way when the node dies. RabbitMQ 4.3 would by default hold them for a minute.
+	kill -STOP "$impatient_pid"
+	touch impatient.go
+	await_log '^340$' impatient.runs
 	"$cluster" kill 1
+	kill -CONT "$impatient_pid"
 	rm hold
+	expect_status 0 impatient 240
+	cmp in impatient.out
 	quorum_batches_are_exact
 	expect_status 75 classic 120
 	[[ $(<classic.err) == *"warning: the reply queue's node went down"*"rpc-call: the reply queue's node went down"* ]]
+}
+
+@test "without a majority of the nodes, a batch with several hosts falls back to a classic reply queue" {
+	[[ $(AMQP_URL=$hosts "$cluster" enter /usr/bin/python3 "$tests/helpers/peer.py" version) =~ ^(3|4\.[01])\. ]] ||
+		skip "with Khepri, no queue at all can be declared then"
+	url=$("$cluster" url 1)
+	"$cluster" enter queue declare -u "$url" --queue-type classic minority
+	"$cluster" kill 2
+	"$cluster" kill 3
+	spawn server "$cluster" enter rpc-server -u "$url" -q minority -- cat
+	run -0 --separate-stderr "$cluster" enter rpc-call -u "$hosts" -q minority -l -W 120 <<<a
+	[[ $output == a && $stderr == *'using a classic queue'* ]]
 }
