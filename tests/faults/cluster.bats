@@ -45,7 +45,7 @@ on_node() { # N PROGRAM ARG...
 }
 
 @test "maintenance of a classic queue's node is an outage, and a leader's pause is not an empty queue" {
-	for queue in home running restored; do on_node 1 queue declare "$queue"; done
+	for queue in home running restored downstream; do on_node 1 queue declare "$queue"; done
 	on_node 1 queue declare --queue-type=quorum backlog
 	seq 100 | on_node 1 send -l -q backlog
 	"$cluster" pause 1
@@ -54,6 +54,11 @@ on_node() { # N PROGRAM ARG...
 	"$cluster" resume 1
 	spawn worker "$cluster" enter worker -u "$("$cluster" url 2)" -q home -c 1 -- cat
 	on_node 2 queue wait --consumers 1 home
+	on_node 2 queue declare --queue-type=classic upstream
+	spawn stage "$cluster" enter worker -u "$("$cluster" url 2)" -q upstream --attempts 1 -c 2 \
+		--forward-lines downstream -- sh -c 'awk 1 | tee -a runs'
+	on_node 2 work-publish -q upstream before
+	on_node 2 queue wait --messages 1 downstream
 	mkfifo lines
 	spawn sender "$cluster" enter sh -c 'exec send -u "$0" --retry-time 10m -l -q running <lines' \
 		"$("$cluster" url 2)"
@@ -63,15 +68,20 @@ on_node() { # N PROGRAM ARG...
 	"$cluster" stop 1 5>&-
 	echo during >&5
 	exec 5>&-
+	on_node 2 work-publish -q upstream during
 	run -69 on_node 2 send -W 2 -q home job
 	[[ $output == *'its node is down or in maintenance' ]]
 	run ! on_node 2 send -J --restore -v -W 10 <<<'{"queue": "restored", "payload": "x"}'
 	[[ $output == *'its node is down'* ]] # Mnesia returns the message, and Khepri rejects it
+	await_log "cannot forward to queue 'downstream': .*; starting no job" stage.err
 	"$cluster" start 1
 	on_node 2 send -W 60 -q home job
 	expect_status 0 worker
 	expect_status 0 sender
 	[ "$(on_node 2 receive -q running --until-empty | uniq)" = $'before\nduring' ]
+	expect_status 0 stage
+	[ "$(<runs)" = $'before\nduring' ]
+	[ "$(on_node 2 receive -q downstream --until-empty | uniq)" = $'before\nduring' ]
 	[ "$(cat worker.out)" = job ]
 	[ "$(on_node 2 queue stat -W 60 backlog)" = 'backlog 100 0' ]
 }

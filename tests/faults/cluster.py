@@ -5,9 +5,10 @@
 usage: cluster.py URLS SECONDS <FAULTS
 
 URLS names the nodes, with commas.  Each line of FAULTS is a shell command that harms the cluster and mends it again.
-Senders are fed a line every SECONDS into two quorum queues, a stream, and an exchange with a quorum queue of its own;
-consumers print what arrives.  The next fault waits until each consumer has printed something that was sent after the
-last one.  At the end every sender has confirmed all, every line was printed, and no program has ended by itself.
+Senders are fed a line every SECONDS into three quorum queues, a stream, and an exchange with a quorum queue of its own.
+A worker forwards the lines of one queue to another, and consumers print what arrives.  The next fault waits until each
+consumer has printed something that was sent after the last one.  At the end every sender has confirmed all, every line
+was printed, and no program has ended by itself.
 The last line says how it went; 0 if all of this holds.  In the present directory.
 """
 
@@ -92,7 +93,7 @@ def await_lines(name, consumers, wanted):
 
 
 def set_up():
-    for queue in "orders", "tasks", "log":
+    for queue in "orders", "tasks", "log", "staged", "forwarded":
         run("queue", "declare", "--queue-type=quorum", queue)
     run("queue", "declare", "--queue-type=stream", "events")
     run("queue", "bind", "log", "topic_logs", "#")
@@ -119,12 +120,15 @@ def main():
         Program("worker", "worker", "-q", "tasks", "-P", "2", *RUN),
         Program("stream", "receive", "-q", "events", "--offset=first"),
         Program("logs", "receive", "-q", "log"),
+        Program("forwarded", "receive", "-q", "forwarded"),
     ]
+    stage = Program("stage", "worker", "-q", "staged", "-P", "2", "--forward", "forwarded", "cat")
     feeders = [
         Feeder("send", pause, "send", "-q", "orders", "-l"),
         Feeder("work-publish", pause, "work-publish", "-q", "tasks", "-l"),
         Feeder("send-stream", pause, "send", "-q", "events", "-l"),
         Feeder("emit-log", pause, "emit_log_topic", "--durable", "-l", "a.b"),
+        Feeder("send-stage", pause, "work-publish", "-q", "staged", "-l"),
     ]
     for feeder in feeders:
         feeder.start()
@@ -139,7 +143,7 @@ def main():
         feeder.join()
         feeder.program.ends("at the end of its lines: " + feeder.program.tail())
     await_lines("the end", consumers, [f.count - 1 for f in feeders])
-    for consumer in consumers:
+    for consumer in [stage, *consumers]:
         consumer.process.send_signal(signal.SIGTERM)
         consumer.ends("on SIGTERM")
     report(feeders, consumers)
