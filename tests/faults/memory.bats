@@ -102,6 +102,16 @@ refuse() { # OPTION... -- COMMAND
 	refuse -o 1 -- worker -q from -c 1 -- true
 }
 
+@test "worker --forward-lines: a job is acknowledged only with its whole output" {
+	declare_queue forwarded
+	seq 700 | work-publish -q staged -l -H a=b
+	refuse -o 1 -- worker -q staged -c 1 --forward-lines forwarded -- sed 's/.*/&a\n&b/'
+	[ "$(depth forwarded)" -ge $((2 * unharmed)) ]
+	await_consumers 10 0 staged
+	receive -q staged --until-empty | sed 's/.*/&a\n&b/' >left
+	diff <(seq 700 | sed 's/.*/&a\n&b/' | sort) <(receive -q forwarded --until-empty | sort -u - left)
+}
+
 # bats test_tags=timing
 @test "queue and rpc-call" {
 	refuse -- queue stat from
