@@ -6,6 +6,8 @@ usage: handler.py resident
        handler.py pika QUEUE N      prefetch 100, each message acknowledged after its job
        handler.py resident-rpc
        handler.py pika-rpc QUEUE    the tutorial's server
+       handler.py resident-stage
+       handler.py pika-stage QUEUE TARGET N   publishes each result, and acknowledges its job after the confirm
        handler.py call QUEUE N      N calls in turn; prints the 50th and 99th percentile in microseconds
        handler.py call-lines QUEUE WINDOW   a call for each line, without confirms; prints the replies in order
 """
@@ -35,6 +37,12 @@ def resident_rpc() -> None:
         os.write(3, f"{request} 0 {handle(json.loads(message)['payload'])}\n".encode())
 
 
+def resident_stage() -> None:
+    for line in sys.stdin:
+        request, message = line.split(" ", 1)
+        os.write(3, f"{request} 0 {json.loads(message)['payload'].upper()}\n".encode())
+
+
 def connect() -> tuple[Any, Any]:
     """Returns pika and a channel. The resident handlers do not pay for this import."""
     pika = importlib.import_module("pika")
@@ -59,6 +67,44 @@ def serve(queue: str) -> None:
         channel.basic_publish("", request.reply_to, str(handle(body.decode())),
                               pika.BasicProperties(correlation_id=request.correlation_id))
         channel.basic_ack(method.delivery_tag)
+
+
+class Stage:
+    """Does not wait for a confirm before the next job. Each job makes one message, so their tags are equal."""
+
+    def __init__(self, queue: str, target: str, count: str) -> None:
+        self.pika = importlib.import_module("pika")
+        self.queue, self.target, self.unconfirmed = queue, target, set(range(1, int(count) + 1))
+        self.oldest = 1
+        self.connection = self.pika.SelectConnection(
+            self.pika.URLParameters(os.environ["AMQP_URL"]),
+            on_open_callback=lambda connection: connection.channel(on_open_callback=self.on_channel),
+            on_close_callback=lambda connection, _: connection.ioloop.stop())
+        self.connection.ioloop.start()
+        if self.unconfirmed:
+            sys.exit("handler.py: the connection ended before the last confirm")
+
+    def on_channel(self, channel: Any) -> None:
+        self.channel = channel
+        channel.confirm_delivery(self.on_confirm)
+        channel.basic_qos(prefetch_count=1000)
+        channel.basic_consume(self.queue, self.on_job)
+
+    def on_job(self, channel: Any, _: Any, job: Any, body: bytes) -> None:
+        properties = self.pika.BasicProperties(delivery_mode=2, message_id=job.message_id)
+        channel.basic_publish("", self.target, body.decode().upper(), properties, mandatory=True)
+
+    def on_confirm(self, frame: Any) -> None:
+        if not isinstance(frame.method, self.pika.spec.Basic.Ack):
+            sys.exit("handler.py: a result was rejected")
+        tag, multiple = frame.method.delivery_tag, frame.method.multiple
+        self.channel.basic_ack(tag, multiple)
+        self.unconfirmed.discard(tag)
+        if multiple:
+            self.unconfirmed.difference_update(range(self.oldest, tag))
+            self.oldest = tag + 1
+        if not self.unconfirmed:
+            self.connection.close()
 
 
 def call(queue: str, count: str) -> None:
@@ -101,5 +147,5 @@ def call_lines(queue: str, window: str) -> None:
 
 
 MODES: dict[str, Any] = {"resident": resident, "pika": consume, "resident-rpc": resident_rpc, "pika-rpc": serve,
-                         "call": call, "call-lines": call_lines}
+                         "call": call, "call-lines": call_lines, "resident-stage": resident_stage, "pika-stage": Stage}
 MODES[sys.argv[1]](*sys.argv[2:])

@@ -10,6 +10,7 @@ import cases as make
 from broker import QUEUE
 from checking import check
 from following import follow
+from forwarding import forward
 from measure import Case, calls, have, instructions, least, median, number, order, path, ratio, rounds, run, \
     say, table
 from moves import keys, move
@@ -337,4 +338,4 @@ def startup(bench):
 
 TABLES = [oneshot, far, stream, follow, consume, pipe, append, messages, sizes, distances, programs, latency, worker,
           arguments, relayed, resident, rpc, ordered, move, keys, peek, scan, memory, startup, sandbox, check,
-          route, narrow, sizing, parameters, results]
+          route, narrow, sizing, parameters, results, forward]
