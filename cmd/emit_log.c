@@ -66,6 +66,23 @@ has_keys(void)
 	return type == DIRECT || type == TOPIC;
 }
 
+/* The type decides what the operands mean, so the advice must also keep the message's words in the message. */
+static const char *
+type_advice(const char *actual)
+{
+	static char advice[64];
+	bool needs_key = type == FANOUT && !input_options.json && !logger_has_priority();
+
+	if (type == HEADERS)
+		return NULL;
+	if (strcmp(actual, "headers") == 0)
+		return "use --type=headers NAME=VALUE -- TEXT";
+	if (strcmp(actual, "fanout") == 0)
+		return "add --type=fanout, and omit any key";
+	snprintf(advice, sizeof advice, "add --type=%s%s", actual, needs_key ? " -r KEY" : "");
+	return advice;
+}
+
 static _Noreturn void
 refuse_key(const char *option)
 {
@@ -173,7 +190,7 @@ main(int argc, char *argv[])
 		.declare = declare_how(exchange, RMQ_MAKE_OR_FIND),
 		.durable = declare_options.durable,
 		.tell_made = named && tool_has_terminal(),
-		.type_option = DECLARE_TYPE_OPTION,
+		.type_advice = type_advice,
 		.arguments = declare_options.arguments,
 	};
 	return tool_end(publish(&target, type == FANOUT ? "info: Hello World!" : "Hello World!",

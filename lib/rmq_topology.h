@@ -36,13 +36,16 @@ struct rmq_queue {
 	const struct rmq_table *arguments;
 };
 
+/* Returns the advice for an error that says that an exchange has the built-in type `actual', or NULL for none. */
+typedef const char *rmq_type_advice(const char *actual);
+
 struct rmq_exchange {
 	const char	*name, *type;
 	enum rmq_declare declare;
 	bool		 durable, auto_delete, internal;
 	bool		 describe;	/* learn its type for rmq_exchange_facts(); the broker may log refusals */
 	bool		 tell_made;		/* report its creation with RMQ_MADE */
-	const char	*type_option;		/* the option that selects a type, for error messages; or NULL */
+	rmq_type_advice	*type_advice;		/* called if it exists with another type; may be NULL */
 	const struct rmq_table *arguments;
 };
 

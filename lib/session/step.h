@@ -20,7 +20,8 @@ struct step_request {
 	enum step_kind	 kind;
 	enum rmq_declare declare;
 	const char	*queue, *exchange, *destination, *routing_key, *type;
-	const char	*accept;	/* the option that accepts a less durable queue, or another exchange type */
+	const char	*accept;	/* the option that accepts a less durable queue */
+	rmq_type_advice	*type_advice;
 	bool		 durable, exclusive, auto_delete, internal, denied_will_do, no_stream, tell_made;
 };
 

@@ -43,10 +43,10 @@ wrong_type(struct rmq *mq, const struct step *s, int code, const char *type)
 {
 	bool built_in = strcmp(type, "fanout") == 0 || strcmp(type, "direct") == 0 || strcmp(type, "topic") == 0 ||
 	    strcmp(type, "headers") == 0;
+	const char *advice = built_in && s->request.type_advice != NULL ? s->request.type_advice(type) : NULL;
 
-	if (built_in && s->request.accept != NULL)
-		session_fail(mq, RMQ_CONFIG, code, "'%s' is a %s exchange; add %s%s", s->request.exchange, type,
-		    s->request.accept, type);
+	if (advice != NULL)
+		session_fail(mq, RMQ_CONFIG, code, "'%s' is a %s exchange; %s", s->request.exchange, type, advice);
 	else
 		session_fail(mq, RMQ_CONFIG, code, "cannot declare exchange '%s' as %s: it exists with type %s",
 		    s->request.exchange, s->request.type, type);

@@ -76,7 +76,7 @@ rmq_declare_exchange(struct rmq *mq, const struct rmq_exchange *x)
 	if (x->declare == RMQ_ASSUME || x->name[0] == '\0' || (predefined && x->declare != RMQ_MAKE))
 		return;
 	add(mq, (struct step_request){ .kind = STEP_EXCHANGE, .declare = x->declare, .exchange = x->name,
-	    .type = x->type, .accept = x->type_option, .durable = x->durable, .auto_delete = x->auto_delete,
+	    .type = x->type, .type_advice = x->type_advice, .durable = x->durable, .auto_delete = x->auto_delete,
 	    .internal = x->internal, .tell_made = x->tell_made }, x->arguments, NULL);
 	if (x->describe)
 		add(mq, (struct step_request){ .kind = STEP_EXCHANGE, .declare = RMQ_MAKE, .exchange = x->name },

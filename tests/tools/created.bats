@@ -53,7 +53,7 @@ worker: created queue '$name.b'" ]
 @test "emit-log and receive-logs report a new exchange, and still check its type" {
 	reports_once "emit-log: created exchange '$name'" "emit-log -e $name --require-route=no x >/dev/null"
 	run -78 on_terminal "emit-log-topic -e $name key x"
-	[ "$output" = "emit-log-topic: '$name' is a fanout exchange; add --type=fanout" ]
+	[ "$output" = "emit-log-topic: '$name' is a fanout exchange; add --type=fanout, and omit any key" ]
 	reports_once "receive-logs: created exchange '$name.tap'" "receive-logs -e $name.tap --until-empty"
 	reports_once "receive-logs: created exchange '$name.both'
 receive-logs: created queue '$name'" "receive-logs -e $name.both --durable -q $name --until-empty"

@@ -134,7 +134,7 @@ expect_lines() { # NAME LINE...
 	peer exchange clash fanout
 	run -78 emit_log_topic -e clash a.b x
 	[ "${#lines[@]}" -eq 1 ]
-	[ "$output" = "emit_log_topic: 'clash' is a fanout exchange; add --type=fanout" ]
+	[ "$output" = "emit_log_topic: 'clash' is a fanout exchange; add --type=fanout, and omit any key" ]
 	run -0 emit_log_topic -e clash --type=fanout a.b x
 }
 

@@ -22,7 +22,6 @@ enum declare_how { DECLARE_AUTO, DECLARE_STRICT, DECLARE_PASSIVE, DECLARE_NONE }
 extern struct declare_options declare_options;
 
 #define DECLARE_ACCEPT "--declare=passive"	/* what is there, as it is */
-#define DECLARE_TYPE_OPTION "--type="
 
 /*
  * For RMQ_MADE.  Asked for on a terminal (a worker: always), for names that the user gave and may have mistyped.

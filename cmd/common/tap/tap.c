@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* See tap.h. */
+#include <stdio.h>
 #include <string.h>
 
 #include <rmq_probe.h>
@@ -136,6 +137,20 @@ tap_check(struct tap *t)
 		warn_of_keys(t);
 }
 
+/* Keys keep their meaning only between direct and topic exchanges. */
+static const char *
+type_advice(const char *actual)
+{
+	static char advice[64];
+
+	if (kind_of(actual) == TAP_HEADERS)
+		return NULL;
+	if (kind_of(actual) == TAP_FANOUT)
+		return "add --type=fanout, and omit any key";
+	snprintf(advice, sizeof advice, "add --type=%s", actual);
+	return advice;
+}
+
 static void
 declare_exchange(struct rmq *mq, const struct tap *t)
 {
@@ -148,7 +163,7 @@ declare_exchange(struct rmq *mq, const struct tap *t)
 	    .durable = declare_options.durable,
 	    .describe = t->queue == NULL,
 	    .tell_made = t->named && t->kind != TAP_OTHER && tool_has_terminal(),
-	    .type_option = DECLARE_TYPE_OPTION,
+	    .type_advice = t->kind != TAP_HEADERS ? type_advice : NULL,
 	});
 }
 
