@@ -14,7 +14,41 @@
 static enum exit_action
 action_of(const struct task *t)
 {
-	return t->attempt > 0 || t->result.reason != REASON_NONE ? exit_map_action(t->result) : ACTION_ACK;
+	bool is_simulated = t->attempt == 0 && t->result.reason == REASON_NONE;
+
+	return is_simulated ? ACTION_ACK : exit_map_action(t->result);
+}
+
+static void
+succeed(struct outcomes *o, struct task *t)
+{
+	if (t->result.kind == RESULT_REFUSED)
+		tool_warn("%s: not run: %s", task_called(t), task_refusal(t));
+	if (!t->forwards || !forward_begin(o, t))
+		outcome_succeeded(o, t);
+}
+
+/* A failure that would be retried is excused if the health check fails too, so it waits for that result. */
+static bool
+awaits_check(const struct outcomes *o, const struct task *t, enum exit_action action)
+{
+	return action <= ACTION_LATER && t->failure_number > o->health.answered;
+}
+
+/* True if the failure may come from a handler that cannot answer at all.  A failing health check explains it better. */
+static bool
+may_be_unanswered(const struct outcomes *o, const struct task *t)
+{
+	return t->result.reason != REASON_NONE && o->health.state != HEALTH_FAILING;
+}
+
+static void
+fail(struct outcomes *o, struct task *t, enum exit_action action)
+{
+	if (may_be_unanswered(o, t) && unanswered_suspend(o, t))
+		return;
+	t->suspended = false;
+	failure_handle(o, t, action, NULL);
 }
 
 static void
@@ -22,19 +56,23 @@ conclude(struct outcomes *o, struct task *t)
 {
 	enum exit_action action = action_of(t);
 
-	if (t->reply != NULL) {
+	if (t->reply != NULL)
 		reply_with_result(o, t);
-	} else if (action == ACTION_ACK) {
-		if (t->result.kind == RESULT_REFUSED)
-			tool_warn("%s: not run: %s", task_called(t), task_refusal(t));
-		if (!t->forwards || !forward_begin(o, t))
-			outcome_succeeded(o, t);
-	} else if (action <= ACTION_LATER && t->failure_number > o->health.answered) {
+	else if (action == ACTION_ACK)
+		succeed(o, t);
+	else if (awaits_check(o, t, action))
 		schedule_move(o->schedule, t, TASK_CHECKING);
-	} else if (t->result.reason == REASON_NONE || o->health.state == HEALTH_FAILING || !unanswered_suspend(o, t)) {
-		t->suspended = false;
-		failure_handle(o, t, action, NULL);
-	}
+	else
+		fail(o, t, action);
+}
+
+/* Returns the text of a handler's answer or of a refusal, or else the end of the command's standard error. */
+static struct rmq_bytes
+error_text(const struct task *t)
+{
+	if (t->failure.said != NULL || t->errors == NULL)
+		return rmq_bytes(t->failure.said);
+	return (struct rmq_bytes){ t->errors->tail.len, t->errors->tail.text };
 }
 
 static void
@@ -43,24 +81,42 @@ note_failure(struct outcomes *o, struct task *t)
 	char how[RESULT_TEXT];
 
 	result_explain(t->result, policy_options.job_timeout, how, sizeof how);
-	outcome_note_error(o, how, t->errors != NULL && t->failure.said == NULL ?
-	    (struct rmq_bytes){ t->errors->tail.len, t->errors->tail.text } : rmq_bytes(t->failure.said));
+	outcome_note_error(o, how, error_text(t));
 	if (t->reply == NULL)
 		task_close_output_file(t);	/* a runaway output must not fill the folder until the retry */
 	o->unsuccessful++;
 	t->failure_number = health_job_failed(&o->health);
 }
 
-/*
- * An RPC request that the broker took back, as at a consumer timeout, is answered now.  After a lost connection it runs
- * again instead, because the same outage may have made its job fail.
- */
+/* --exit-map does not apply to an RPC request, whose caller gets every status. */
+static bool
+has_failed(const struct task *t)
+{
+	if (t->reply != NULL)
+		return t->result.code != 0 || t->result.reason != REASON_NONE;
+	return action_of(t) != ACTION_ACK;
+}
+
+/* True if the job's result is ignored, because its message will be delivered again and has to run again. */
+static bool
+is_obsolete(const struct task *t)
+{
+	/* The message is no longer ours, and the job has no status that counts, as after --on-lost=kill. */
+	if (!t->owned && t->result.reason != REASON_NONE)
+		return true;
+	/*
+	 * An RPC request that the broker took back, as at a consumer timeout, is answered now.  After a lost connection
+	 * it runs again instead, because the same outage may have made its job fail.
+	 */
+	return t->reply != NULL && t->disconnected;
+}
+
 void
 attempt_ended(struct outcomes *o, struct task *t, bool output_lost)
 {
 	for (struct task *member = t->joined; member != NULL; member = member->joined)
 		member->result = t->result;
-	if (output_lost || (!t->owned && t->result.reason != REASON_NONE) || (t->disconnected && t->reply != NULL)) {
+	if (output_lost || is_obsolete(t)) {
 		outcome_dispose(o, t, FATE_REQUEUE);
 		return;
 	}
@@ -68,7 +124,7 @@ attempt_ended(struct outcomes *o, struct task *t, bool output_lost)
 		forward_refuse(o, t, RESULT_TOO_LONG);
 		return;
 	}
-	if (t->reply != NULL ? t->result.code != 0 || t->result.reason != REASON_NONE : action_of(t) != ACTION_ACK)
+	if (has_failed(t))
 		note_failure(o, t);
 	else
 		o->unsuccessful = 0;
@@ -109,7 +165,8 @@ attempt_skip(struct outcomes *o, struct task *t)
 		tool_warn("%s: not run; messages with an empty argument are acknowledged and skipped", task_called(t));
 	warned = true;
 	o->counters->taken--;
-	o->counters->max_taken -= o->counters->max_taken > 0;
+	if (o->counters->max_taken > 0)
+		o->counters->max_taken--;
 	recount_acked(&o->recount, t->message);
 	free(t->reply);
 	t->reply = NULL;
