@@ -16,7 +16,7 @@ import pika
 import queues
 
 # JSON members that differ from run to run: only their type is compared.
-VOLATILE = {"device", "inode", "vhost", "seconds", "started", "x-first-failed-at", "x-last-failed-at"}
+VOLATILE = {"device", "inode", "vhost", "reply_queue", "seconds", "started", "x-first-failed-at", "x-last-failed-at"}
 
 
 def queue_name(scenario):
