@@ -40,6 +40,29 @@ arrived() { # FILE KEY...
 	arrived input "$q"
 }
 
+@test "a member that is named like the whole path gets one warning, whose suggestion works" {
+	printf '%s\n' '{"log.level":"warn"}' '{"log.level":"error"}' >input
+	for words in 'send -r info' 'emit_log_topic info'; do
+		# shellcheck disable=SC2086 # several words
+		run -0 ${words%% *} -e "$q" --routing-key-from .log.level -f input ${words#* }
+		[[ $output == *": warning: a line has no key at .log.level, but has a member named 'log.level'; "* ]]
+		[ "${#lines[@]}" = 1 ]
+		arrived input info info
+	done
+	run -0 eval "send -e $q -r info -f input ${output##*, use }"
+	[ -z "$output" ]
+	arrived input warn error
+	run -65 send -e "$q" --routing-key-from .log.level -f input
+	[[ ${lines[0]} == *"use --routing-key-from '.\"log.level\"'" ]]
+}
+
+@test "a dotted name gets no warning in a value, in text, or beside the nested member" {
+	printf '%s\n' '{"log.level":"a","log":{"level":"b"}}' '{"text":"log.level"}' '"log.level" is text' '' >input
+	run -0 send -e "$q" -r info --routing-key-from .log.level -f input
+	[ -z "$output" ]
+	arrived input b info info info
+}
+
 @test "a line without a usable field gets the key from the command line" {
 	printf '%s\n' '{"k":"a"}' "${without_key[@]}" '' >input
 	send -e "$q" -r z --routing-key-from .k -f input

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See key.h. */
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -10,6 +11,7 @@
 #include "match/selector.h"
 #include "publish/due.h"
 #include "publish/key.h"
+#include "tool/cmdline.h"
 #include "tool/encoding.h"
 #include "tool/escape.h"
 #include "tool/tool.h"
@@ -19,6 +21,7 @@
 static const char	*fallback_key;
 static sender_prepare	*next_prepare;
 static struct selector	 field;		/* --routing-key-from */
+static bool		 warned_of_dots;
 
 /* A byte order mark is removed from every record, not only the first, because files get concatenated. */
 static struct rmq_bytes
@@ -53,6 +56,26 @@ split(struct rmq_message *m, struct rmq_error *why)
 	return rmq_fail(why, RMQ_BAD_RECORD, 0, "it has no key delimiter" NO_FALLBACK);
 }
 
+/* Logs in the Elastic Common Schema have members such as "log.level", which the path .log.level does not reach. */
+static void
+warn_of_dotted_member(struct rmq_bytes line)
+{
+	struct rmq_bytes name = rmq_bytes(field.name + 1);
+	char path[512];
+
+	if (warned_of_dots || field.literal || field.path.count < 2)
+		return;
+	/* Most lines lack even the text of the name, and need not be parsed again. */
+	if (line.len < name.len || memmem(line.data, line.len, name.data, name.len) == NULL)
+		return;
+	if (jsonscan_member(jsonscan_document(line), name).data == NULL)
+		return;
+	warned_of_dots = true;
+	snprintf(path, sizeof path, ".\"%.*s\"", RMQ_TEXT(name));
+	tool_warn("warning: a line has no key at %s, but has a member named '%.*s'; for that member, use "
+	    "--routing-key-from %s", field.name, RMQ_TEXT(name), cmdline_word(path));
+}
+
 static bool
 read_field(struct rmq_message *m, struct rmq_error *why)
 {
@@ -60,6 +83,7 @@ read_field(struct rmq_message *m, struct rmq_error *why)
 
 	if (value.kind == SELECTED_STRING || (value.kind == SELECTED_SCALAR && !jsonscan_is_null(value.json)))
 		return use_key(m, value.text, why);
+	warn_of_dotted_member(m->body);
 	if (fallback_key != NULL)
 		return use_key(m, rmq_bytes(fallback_key), why);
 	if (value.kind == SELECTED_NOT_JSON)
@@ -151,7 +175,7 @@ key_skips(struct rmq_bytes record)
 void
 key_end(void)
 {
-	if (tool_has_terminal())
+	if (tool_has_terminal() && !warned_of_dots)
 		selector_report(&field);
 	selector_free(&field);
 }
