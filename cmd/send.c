@@ -40,7 +40,8 @@ static const struct tool tool = {
 	.operands = "[WORD ... | -]",
 	.groups = { options, opt_due, opt_route, opt_input, opt_key, opt_delivery, opt_message, opt_publish,
 	    opt_declare, opt_connect },
-	.examples = { "@ -q orders 'order 17'", "@ -q orders -l -f orders.txt" },
+	.examples = { "@ -q orders 'order 17'", "@ -q orders -l -f orders.txt",
+	    "@ -e topic_logs --routing-key-from .level -f app.json" },
 };
 
 /* Whoever names an exchange has taken care of its queues. */

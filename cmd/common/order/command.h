@@ -10,6 +10,7 @@
 #include <stddef.h>
 
 #include "tool/opt.h"
+#include "tool/tool.h"
 
 enum { COMMANDS = 11 };	/* of a program at most, with the one that ends them */
 
@@ -29,7 +30,7 @@ struct commands {
 	const char		*program, *about;
 	const struct opt	*time_options;	/* for the help of all commands together; may be NULL */
 	struct command		 all[COMMANDS];	/* ended by one without a name */
-	const char		*examples[3];	/* ended by NULL */
+	const char		*examples[TOOL_EXAMPLES + 1];	/* ended by NULL */
 };
 
 /* Does what the operands say; the exit status, for tool_end(). */
