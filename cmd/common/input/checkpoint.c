@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See checkpoint.h. */
 
+#include <sys/param.h>
 #include <sys/stat.h>
 
 #include <assert.h>
@@ -97,8 +98,7 @@ take_state(const struct checkpoint *c, json_t *json, struct saved *s)
 	if (s->offset < 0 || s->records < 0 || s->lines < 0 || s->offset > s->size || s->records > s->offset ||
 	    s->failed < 0 || s->failed > s->records)
 		state_refuse(&c->state, "the checkpoint is damaged: its offset and counts are inconsistent");
-	if (strlen(s->head) != 2 * (size_t)(s->size < HEAD ? s->size : HEAD) ||
-	    strlen(s->tail) != 2 * (size_t)(s->offset < TAIL ? s->offset : TAIL))
+	if (strlen(s->head) != 2 * (size_t)MIN(s->size, HEAD) || strlen(s->tail) != 2 * (size_t)MIN(s->offset, TAIL))
 		state_refuse(&c->state, "the checkpoint is damaged: its content samples have the wrong length");
 	if (s->crc != NULL && !is_crc(s->crc))
 		state_refuse(&c->state, "the checkpoint is damaged: its checksum is not eight hexadecimal digits");
