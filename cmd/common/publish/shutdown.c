@@ -36,15 +36,19 @@ shutdown_note_input_end(struct send_shutdown *s, int64_t now)
 bool
 shutdown_may_spool(const struct send_shutdown *s, int sig, int64_t now)
 {
-	return s->plan->spool != NULL && sig != SIGINT && s->input_trusted_at >= 0 && now >= s->input_trusted_at;
+	bool input_is_whole = s->input_trusted_at >= 0 && now >= s->input_trusted_at;
+
+	return s->plan->spool != NULL && sig != SIGINT && input_is_whole;
 }
 
 bool
 shutdown_note_signal(struct send_shutdown *s, int sig, int64_t now)
 {
-	shutdown_enter(s, s->signal != 0 ? SEND_ABANDONED : s->plan->flushes ? SEND_FLUSHING : SEND_DRAINING);
-	if (s->signal != 0)
+	if (s->signal != 0) {
+		shutdown_enter(s, SEND_ABANDONED);
 		return false;
+	}
+	shutdown_enter(s, s->plan->flushes ? SEND_FLUSHING : SEND_DRAINING);
 	s->signal = sig;
 	s->spools_at_signal = shutdown_may_spool(s, sig, now);
 	s->grace_until = now + LINK_GRACE;
@@ -52,39 +56,63 @@ shutdown_note_signal(struct send_shutdown *s, int sig, int64_t now)
 	return true;
 }
 
-/* A single message's time runs from the end of its input.  With several, it restarts whenever one is settled. */
+static void
+update_stage(struct send_shutdown *s, const struct send_state *state)
+{
+	if (state->undeliverable && !s->plan->skip)
+		shutdown_enter(s, SEND_DRAINING);
+	/* After a signal, an outage is waited out only for messages that are in doubt. */
+	if (s->signal != 0 && !state->up && state->in_doubt == 0)
+		shutdown_enter(s, SEND_ABANDONED);
+}
+
+/* The time limit runs only while the sender waits for the broker, and not while it waits for input. */
+static void
+update_deadline(struct send_shutdown *s, const struct send_state *state, int64_t now)
+{
+	const struct send_plan *plan = s->plan;
+	bool has_work = !state->was_up || state->unsettled > 0 || state->record_waits;
+	/* A single message's time runs from the end of its input.  With several, it restarts whenever one is settled. */
+	bool may_start = state->input_ended || !plan->single;
+	bool restarts = state->settled > s->settled && !plan->single;
+
+	if (!has_work || restarts)
+		s->deadline = -1;
+	if (has_work && may_start && s->deadline < 0 && plan->limit_ms >= 0)
+		s->deadline = now + plan->limit_ms;
+	/* A default limit runs from the last progress of an upload, or a large message would fail on a slow link. */
+	if (plan->default_limit && s->deadline >= 0)
+		s->deadline = MAX(s->deadline, state->uploaded_at + plan->limit_ms);
+}
+
 void
 shutdown_observe(struct send_shutdown *s, const struct send_state *state, int64_t now)
 {
-	bool has_work = !state->was_up || state->unsettled > 0 || state->record_waits;
-
-	if (state->undeliverable && !s->plan->skip)
-		shutdown_enter(s, SEND_DRAINING);
-	if (s->signal != 0 && !state->up && state->in_doubt == 0)
-		shutdown_enter(s, SEND_ABANDONED);
-	if (!has_work || (state->settled > s->settled && !s->plan->single))
-		s->deadline = -1;
-	if (has_work && s->deadline < 0 && s->plan->limit_ms >= 0 && (state->input_ended || !s->plan->single))
-		s->deadline = now + s->plan->limit_ms;
-	if (s->plan->default_limit && s->deadline >= 0)
-		s->deadline = MAX(s->deadline, state->uploaded_at + s->plan->limit_ms);
+	update_stage(s, state);
+	update_deadline(s, state, now);
 	s->settled = state->settled;
 }
 
-/* Even an empty input is a success only once the broker has been reached. */
 bool
 shutdown_is_over(const struct send_shutdown *s, const struct send_state *state)
 {
-	return state->session_ended || s->stage == SEND_ABANDONED ||
-	    (s->stage != SEND_READING && state->unsettled == 0 && (state->was_up || state->failed));
+	if (state->session_ended || s->stage == SEND_ABANDONED)
+		return true;
+	/* Even an empty input is a success only once the broker has been reached. */
+	if (!state->was_up && !state->failed)
+		return false;
+	return s->stage != SEND_READING && state->unsettled == 0;
 }
 
-/* Before the first connection, the session's own limit should expire first, because its error names the cause. */
 int64_t
 shutdown_next_time(const struct send_shutdown *s, bool was_up)
 {
-	return loop_earlier(loop_earlier(s->flush_until, s->grace_until),
-	    s->deadline < 0 || was_up ? s->deadline : s->deadline + LINK_LATE);
+	int64_t deadline = s->deadline;
+
+	/* Before the first connection, the session's own limit should expire first, as its error names the cause. */
+	if (deadline >= 0 && !was_up)
+		deadline += LINK_LATE;
+	return loop_earlier(loop_earlier(s->flush_until, s->grace_until), deadline);
 }
 
 enum send_timeout
