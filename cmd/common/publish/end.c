@@ -21,6 +21,7 @@
 #include "tool/tool.h"
 
 #define SKIP_ADVICE "to set such records aside, use --on-error=skip --reject-file FILE"
+#define REST_ADVICE "; the rest of the input was not sent; " SKIP_ADVICE
 
 static bool
 has_read_all(const struct sender *s)
@@ -32,8 +33,11 @@ has_read_all(const struct sender *s)
 static bool
 window_may_help(const struct sender *s)
 {
-	return s->plan.target.exchange != NULL && s->plan.target.routing_key != NULL && publish_options.window != 1 &&
-	    s->ledger.resumed + s->ledger.counts.confirmed >= s->complaints.nacked_from;
+	bool has_one_destination = s->plan.target.exchange != NULL && s->plan.target.routing_key != NULL;
+
+	if (!has_one_destination || publish_options.window == 1)
+		return false;
+	return s->ledger.resumed + s->ledger.counts.confirmed >= s->complaints.nacked_from;
 }
 
 /* Returns how many messages a new run can send twice.  A checkpoint stays before the first failed record. */
@@ -63,40 +67,104 @@ explain_new_run(const struct sender *s, const struct totals *t, struct send_erro
 		sender_append(e, ", and '%s' has the others that were read", s->rejects.name);
 }
 
+/* The counts cover only records that were read, so they alone would look like a complete run. */
+static bool
+has_unsent_rest(const struct sender *s)
+{
+	if (s->plan.skip)
+		return false;
+	if (s->ledger.counts.held > 0)
+		return true;
+	if (has_read_all(s))
+		return false;
+	return s->in.end < s->input_size || s->in.taken < s->in.buffer.len;
+}
+
+/* Messages that a stopped follower holds back are never sent. */
+static uintmax_t
+count_sent(const struct sender *s)
+{
+	return s->ledger.counts.accepted - s->ledger.counts.held;
+}
+
 static void
-explain_records(const struct sender *s, const struct totals *t, enum send_cause cause, struct send_error *e)
+explain_skipped(const struct sender *s, const struct totals *t, struct send_error *e)
+{
+	sender_append(e, "cannot send %ju of %ju messages", (uintmax_t)t->failed, (uintmax_t)t->attempted);
+	if (t->failed > t->refused)
+		sender_append(e, " (%ju invalid, %ju unroutable, %ju refused by a queue)", (uintmax_t)t->refused,
+		    (uintmax_t)t->unroutable, (uintmax_t)t->nacked);
+	sender_append(e, ": they are in '%s'", s->rejects.name);
+}
+
+static void
+explain_returned(const struct sender *s, const struct totals *t, struct send_error *e)
 {
 	const struct complaints *c = &s->complaints;
-	uintmax_t sent = s->ledger.counts.accepted - s->ledger.counts.held;
-	bool remains = s->ledger.counts.held > 0 ||
-	    (!has_read_all(s) && (s->in.end < s->input_size || s->in.taken < s->in.buffer.len));
-	const char *rest = remains && !s->plan.skip ? "; the rest of the input was not sent; " SKIP_ADVICE : "";
 
-	if (cause == CAUSE_SKIPPED) {
-		sender_append(e, "cannot send %ju of %ju messages", (uintmax_t)t->failed, (uintmax_t)t->attempted);
-		if (t->failed > t->refused)
-			sender_append(e, " (%ju invalid, %ju unroutable, %ju refused by a queue)",
-			    (uintmax_t)t->refused, (uintmax_t)t->unroutable, (uintmax_t)t->nacked);
-		sender_append(e, ": they are in '%s'", s->rejects.name);
-	} else if (cause == CAUSE_RETURNED) {
-		sender_append(e, "cannot deliver to %s: %s", c->returned_to, c->returned);
-		if (sent > 1)
-			sender_append(e, ", %ju of %ju messages were unroutable, the first is %s",
-			    (uintmax_t)t->returned, sent, c->first_returned);
-		sender_append(e, "%s%s", rest, s->plan.route_advice);
-		if (*rest != '\0' || *s->plan.route_advice != '\0')
-			explain_new_run(s, t, e);
-	} else if (cause == CAUSE_NACKED) {
-		sender_append(e, "cannot deliver to %s: the broker refused %ju of %ju messages", s->plan.target.name,
-		    (uintmax_t)t->nacked, sent);
-		if (sent > 1)
-			sender_append(e, ", the first is %s", c->first_nacked);
-		if (window_may_help(s))
-			sender_append(e, "; it took others meanwhile, so try --window 1");
-		sender_append(e, "%s", rest);
-		if (*rest != '\0' || window_may_help(s))
-			explain_new_run(s, t, e);
+	sender_append(e, "cannot deliver to %s: %s", c->returned_to, c->returned);
+	if (count_sent(s) > 1)
+		sender_append(e, ", %ju of %ju messages were unroutable, the first is %s", (uintmax_t)t->returned,
+		    count_sent(s), c->first_returned);
+	if (has_unsent_rest(s))
+		sender_append(e, REST_ADVICE);
+	sender_append(e, "%s", s->plan.route_advice);
+	if (has_unsent_rest(s) || *s->plan.route_advice != '\0')
+		explain_new_run(s, t, e);
+}
+
+static void
+explain_nacked(const struct sender *s, const struct totals *t, struct send_error *e)
+{
+	sender_append(e, "cannot deliver to %s: the broker refused %ju of %ju messages", s->plan.target.name,
+	    (uintmax_t)t->nacked, count_sent(s));
+	if (count_sent(s) > 1)
+		sender_append(e, ", the first is %s", s->complaints.first_nacked);
+	if (window_may_help(s))
+		sender_append(e, "; it took others meanwhile, so try --window 1");
+	if (has_unsent_rest(s))
+		sender_append(e, REST_ADVICE);
+	if (has_unsent_rest(s) || window_may_help(s))
+		explain_new_run(s, t, e);
+}
+
+static void
+explain_cause(const struct sender *s, const struct totals *t, enum send_cause cause, const char *checkpoint_error,
+    struct send_error *e)
+{
+	switch (cause) {
+	case CAUSE_SESSION:
+		sender_append(e, "%s", rmq_error(s->mq)->text);
+		if (s->plan.single && e->status == EX_TEMPFAIL)
+			sender_append(e, "; the message may have been delivered");
+		break;
+	case CAUSE_CHECKPOINT:
+		sender_append(e, "%s", checkpoint_error);
+		break;
+	case CAUSE_SIGNAL:
+		sender_append(e, "interrupted before a broker took it");
+		break;
+	case CAUSE_SKIPPED:
+		explain_skipped(s, t, e);
+		break;
+	case CAUSE_RETURNED:
+		explain_returned(s, t, e);
+		break;
+	case CAUSE_NACKED:
+		explain_nacked(s, t, e);
+		break;
+	default:	/* no error, or one whose text sender_fail() has set */
+		break;
 	}
+}
+
+/* A checkpoint does not pass a record that has failed, and a follower reads it again. */
+static bool
+blocks_later_runs(const struct sender *s, const struct totals *t)
+{
+	if (s->plan.skip || t->refused + t->unroutable == 0)
+		return false;
+	return s->plan.follow || s->checkpoint.state.path != NULL;
 }
 
 /* Prints the error, unless sender_fail() has done so, or it will be a part of the line about the spool. */
@@ -106,19 +174,10 @@ explain(const struct sender *s, const struct totals *t, const struct send_verdic
 	struct send_error e = s->error;
 
 	e.status = v->error_status;
-	if (v->cause == CAUSE_SESSION)
-		sender_append(&e, "%s%s", rmq_error(s->mq)->text,
-		    s->plan.single && e.status == EX_TEMPFAIL ? "; the message may have been delivered" : "");
-	else if (v->cause == CAUSE_CHECKPOINT)
-		sender_append(&e, "%s", checkpoint_error);
-	else if (v->cause == CAUSE_SIGNAL)
-		sender_append(&e, "interrupted before a broker took it");
-	else
-		explain_records(s, t, v->cause, &e);
+	explain_cause(s, t, v->cause, checkpoint_error, &e);
 	if (v->cause != CAUSE_NONE && !e.printed && !v->spool)
 		tool_warn("%s", e.text);
-	/* A checkpoint does not pass a record that has failed, and a follower reads it again. */
-	if (!s->plan.skip && t->refused + t->unroutable > 0 && (s->plan.follow || s->checkpoint.state.path != NULL)) {
+	if (blocks_later_runs(s, t)) {
 		struct send_error advice = { .text = "no run gets past a record that keeps failing; " SKIP_ADVICE };
 
 		explain_new_run(s, t, &advice);
@@ -149,19 +208,28 @@ chat(const struct sender *s, struct send_error *e)
 	return false;
 }
 
+/* A person is told what was sent if it came from an input, or went to a default that may not have been meant. */
+static bool
+wants_summary(const struct sender *s)
+{
+	if (!tool_has_terminal() || publish_options.chat != CHAT_AUTO)
+		return false;
+	return s->in.name != NULL || s->plan.target.show_name;
+}
+
 static void
 print_counts(const struct sender *s, bool delivered)
 {
 	const struct totals t = ledger_totals(&s->ledger);
 	uintmax_t n = s->in.whole ? s->message.body.len : t.attempted;
+	bool is_incomplete = !delivered && !s->plan.single && t.attempted + t.unsent > 0;
 	char refused[40] = "";
 
-	if (delivered && tool_has_terminal() && publish_options.chat == CHAT_AUTO &&
-	    (s->in.name != NULL || s->plan.target.show_name))
+	if (delivered && wants_summary(s))
 		tool_warn("sent %ju %s%s to %s", n, s->in.whole ? "byte" : "message", plural(n), s->plan.target.name);
 	if (t.refused > 0)
 		snprintf(refused, sizeof refused, " refused=%ju", (uintmax_t)t.refused);
-	if (connect_verbose || (!delivered && !s->plan.single && t.attempted + t.unsent > 0))
+	if (connect_verbose || is_incomplete)
 		tool_warn("confirmed=%ju returned=%ju nacked=%ju%s in-doubt=%ju unsent=%ju next-input-offset=%ju",
 		    (uintmax_t)t.confirmed, (uintmax_t)t.returned, (uintmax_t)t.nacked, refused,
 		    (uintmax_t)t.in_doubt, (uintmax_t)t.unsent, (uintmax_t)t.next_offset);
