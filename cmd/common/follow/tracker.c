@@ -35,10 +35,13 @@ live_file_was_replaced(const struct tracker *t)
 {
 	const struct generation *last = generation_newest(&t->generations);
 	bool had_live = last != NULL && last->live;
+	const char *path = t->set.path;
 	struct file_info info;
 	struct stat st;
 
-	if (stat(t->listing.is_glob && had_live && last->path != NULL ? last->path : t->set.path, &st) == -1)
+	if (t->listing.is_glob && had_live && last->path != NULL)
+		path = last->path;
+	if (stat(path, &st) == -1)
 		return had_live;
 	info = logfile_info(&st);
 	return !had_live || !logfile_same_inode(&info, &last->seen);
@@ -66,10 +69,16 @@ tracker_check(struct tracker *t)
 	struct generation *g;
 	size_t newer = 0;
 
-	TAILQ_FOREACH_REVERSE(g, &t->generations, generations, link)
-		if ((newer++ < RECENT_FILES || is_held_only_here(g)) && g->file.open && !g->file.compressed &&
-		    was_modified(&g->file) && !generation_refresh(g))
+	TAILQ_FOREACH_REVERSE(g, &t->generations, generations, link) {
+		bool is_recent = newer++ < RECENT_FILES;
+
+		if (!g->file.open || g->file.compressed)
+			continue;
+		if (!is_recent && !is_held_only_here(g))
+			continue;
+		if (was_modified(&g->file) && !generation_refresh(g))
 			t->stale = true;
+	}
 	if (live_file_was_replaced(t))
 		t->stale = true;
 }
@@ -80,14 +89,25 @@ tracker_read_events(struct tracker *t)
 	dirwatch_read(&t->watch, listing_basename(t->set.path), listing_basename(t->listing.target));
 }
 
+/* Whether the file is an archive with nothing that we have not read, so that it need not be decompressed. */
+static bool
+is_exhausted_archive(const struct generation *g, const struct logfile *file)
+{
+	if (!file->compressed || file->info.mtime_ns > g->seen.mtime_ns)
+		return false;
+	if (g->exhausted)
+		return g->seen.size == file->info.size;
+	/* An archive's size is that of its content, of which the gzip trailer has only the low 32 bits. */
+	return g->read_offset > 0 && (uint32_t)g->read_offset == file->info.size;
+}
+
 static void
 take_file(struct generation *g, struct candidate *c)
 {
 	const struct file_info *info = &c->file.info;
 
 	g->sealed = c->file.compressed || (!g->live && info->inode != g->seen.inode);
-	g->exhausted = c->file.compressed && info->mtime_ns <= g->seen.mtime_ns &&
-	    (g->exhausted ? g->seen.size == info->size : g->read_offset > 0 && (uint32_t)g->read_offset == info->size);
+	g->exhausted = is_exhausted_archive(g, &c->file);
 	if (!c->file.compressed && info->size < fingerprint_end(&g->fingerprint))
 		g->fingerprint = c->fingerprint;
 	logfile_close(&g->file);
@@ -169,8 +189,13 @@ is_named_earlier(const struct tracker *t, const struct dirscan *scan, const stru
 	const struct generation *next = first != NULL ? TAILQ_NEXT(first, link) : NULL;
 	const struct candidate *a, *b;
 
-	return next != NULL && (a = dirscan_find(scan, first)) != NULL && (b = dirscan_find(scan, next)) != NULL &&
-	    listing_compare_names(c->entry, a->entry) < 0 && listing_compare_names(a->entry, b->entry) < 0;
+	if (next == NULL)
+		return false;
+	a = dirscan_find(scan, first);
+	b = dirscan_find(scan, next);
+	if (a == NULL || b == NULL)
+		return false;
+	return listing_compare_names(c->entry, a->entry) < 0 && listing_compare_names(a->entry, b->entry) < 0;
 }
 
 /*
@@ -180,8 +205,11 @@ is_named_earlier(const struct tracker *t, const struct dirscan *scan, const stru
 static bool
 was_forgotten(const struct tracker *t, const struct dirscan *scan, const struct candidate *c)
 {
-	return t->dropped_ns > 0 && c->entry->kind == LISTING_ROTATED && c->file.info.mtime_ns <= t->dropped_ns &&
-	    (logfile_is_future(c->file.info.mtime_ns) || is_named_earlier(t, scan, c));
+	int64_t mtime_ns = c->file.info.mtime_ns;
+
+	if (t->dropped_ns <= 0 || c->entry->kind != LISTING_ROTATED || mtime_ns > t->dropped_ns)
+		return false;
+	return logfile_is_future(mtime_ns) || is_named_earlier(t, scan, c);
 }
 
 /*
@@ -204,10 +232,13 @@ add_new_generations(struct tracker *t, struct dirscan *scan)
 	bool past_known = false;
 
 	for (struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++) {
+		bool predates_run;
+
 		past_known = past_known || c->generation != NULL;
-		if (c->is_new)
-			add_generation(t, scan, c,
-			    (!past_known && is_history(t, scan, c)) || was_forgotten(t, scan, c));
+		if (!c->is_new)
+			continue;
+		predates_run = !past_known && is_history(t, scan, c);
+		add_generation(t, scan, c, predates_run || was_forgotten(t, scan, c));
 	}
 	if (scan->live != NULL && scan->live->generation != NULL) {
 		TAILQ_REMOVE(&t->generations, scan->live->generation, link);
@@ -252,6 +283,17 @@ confirm_scan(struct tracker *t, struct dirscan *scan)
 	return error;
 }
 
+/* Whether another program may be in the middle of changing a file: shred, a compressor or an editor. */
+static bool
+must_defer(struct tracker *t, struct dirscan *scan)
+{
+	if (shred_in_progress(scan, t->deferred_at))
+		return true;
+	if (dirscan_awaits_archive(scan, &t->generations, t->deferred_at))
+		return true;
+	return !rewrite_detect(scan, &t->generations, t->deferred_at);
+}
+
 /* Matches the listed files with the known generations, and applies the result.  Returns 0 or an errno value. */
 static int
 reconcile(struct tracker *t)
@@ -263,9 +305,7 @@ reconcile(struct tracker *t)
 		dirscan_match(&scan, &t->generations);
 		error = confirm_scan(t, &scan);
 	}
-	if (error == 0 && (shred_in_progress(&scan, t->deferred_at) ||
-	    dirscan_awaits_archive(&scan, &t->generations, t->deferred_at) ||
-	    !rewrite_detect(&scan, &t->generations, t->deferred_at))) {
+	if (error == 0 && must_defer(t, &scan)) {
 		error = EAGAIN;
 		t->deferred_at = t->deferred_at != 0 ? t->deferred_at : rmq_now();
 	}
@@ -319,10 +359,11 @@ assign_descriptors(struct tracker *t, const struct generation *current)
 		newer++;
 	TAILQ_FOREACH(g, &t->generations, link) {
 		bool wanted = --newer < RECENT_FILES || !generation_is_sent(g);
+		bool needed = g == current || g->live || is_held_only_here(g);
 
 		if (!g->file.open)
 			continue;
-		if (g == current || g->live || is_held_only_here(g) || (wanted && held < t->max_held)) {
+		if (needed || (wanted && held < t->max_held)) {
 			logfile_regain_fd(&g->file);
 			held++;
 		} else {
@@ -372,6 +413,17 @@ tracker_scan(struct tracker *t, const struct generation *current)
 	return error == 0 || error == EAGAIN || error == ENOENT;
 }
 
+/* A file that was moved away or deleted may still be written to, and only its generation holds it open. */
+static bool
+must_remember(const struct generation *g, const struct generation *current)
+{
+	if (g == current || g->live)
+		return true;
+	if (!g->listed || g->file.info.deleted)
+		return true;
+	return !generation_is_sent(g);
+}
+
 /* Returns the mtime up to which all log files are sent and can be forgotten; negative if there is no such time. */
 static int64_t
 forgettable_until(const struct tracker *t, const struct generation *current)
@@ -384,7 +436,7 @@ forgettable_until(const struct tracker *t, const struct generation *current)
 	TAILQ_FOREACH(g, &t->generations, link) {
 		int64_t mtime_ns = g->seen.mtime_ns;
 
-		if (g == current || g->live || !g->listed || g->file.info.deleted || !generation_is_sent(g))
+		if (must_remember(g, current))
 			limit_ns = MIN(limit_ns, MAX(mtime_ns, 0) - 1);
 		for (size_t i = 0; i <= KEPT_GENERATIONS && !logfile_is_future(g->seen.mtime_ns); i++) {
 			int64_t smaller_ns = MIN(mtime_ns, newest_ns[i]);
