@@ -34,6 +34,15 @@ warn_shredded(struct tracker *t, const struct listing_entry *e)
 	t->shredded_inode = e->info.inode;
 }
 
+/* The live file gets one warning when it becomes unreadable, and another file gets one if it has unseen lines. */
+static bool
+is_unreported(const struct tracker *t, const struct dirscan *scan, const struct candidate *c, int64_t known_ns)
+{
+	if (c == scan->live)
+		return !t->live_unreadable;
+	return is_unseen(t, c->entry, known_ns);
+}
+
 static void
 report_unreadable(struct tracker *t, const struct dirscan *scan, int64_t known_ns)
 {
@@ -43,7 +52,7 @@ report_unreadable(struct tracker *t, const struct dirscan *scan, int64_t known_n
 
 		if (c->shredded && is_unseen(t, e, known_ns))
 			warn_shredded(t, e);
-		if (unreadable && (c == scan->live ? !t->live_unreadable : is_unseen(t, e, known_ns))) {
+		if (unreadable && is_unreported(t, scan, c, known_ns)) {
 			tool_warn("warning: cannot read '%s': %s; its lines are not sent", e->path,
 			    c->error == EACCES ? strerror(c->error) : "not in gzip format, or damaged");
 			t->reported_ns = e->info.mtime_ns;
@@ -81,13 +90,28 @@ report_skipped(struct tracker *t, const struct dirscan *scan, int64_t known_ns)
 		const struct listing_entry *e = c->entry;
 		bool has_lines = c->file.open ? c->fingerprint.head.len > 0 : c->error != 0;
 
-		if (e->kind != LISTING_SIMILAR || c->generation != NULL || !has_lines || !is_unseen(t, e, known_ns) ||
-		    !listing_differs_in_digits(e->path, known->entry->path))
+		if (e->kind != LISTING_SIMILAR || c->generation != NULL || !has_lines)
+			continue;
+		if (!is_unseen(t, e, known_ns) || !listing_differs_in_digits(e->path, known->entry->path))
 			continue;
 		tool_warn("warning: '%s' is not sent, because its name may be that of another log; give --file a glob "
 		    "that also matches the rotated files", e->path);
 		t->reported_ns = MAX(t->reported_ns, e->info.mtime_ns);
 	}
+}
+
+/* Whether this scan is the first to find the generation's content in no file, although some of it may be unread. */
+static bool
+is_lost(const struct generation *g, const struct dirscan *scan)
+{
+	/* The live file may have grown since we last saw it. */
+	bool may_have_unread = g->live || g->read_offset < g->seen.size;
+
+	if (g->gone || g->file.open)
+		return false;
+	if (g->fingerprint.head.len == 0)	/* check_after_empty() deals with a file that was empty */
+		return false;
+	return may_have_unread && dirscan_find(scan, g) == NULL;
 }
 
 static bool
@@ -97,8 +121,7 @@ report_lost(const struct tracker *t, const struct dirscan *scan)
 	bool reported = false;
 
 	TAILQ_FOREACH(g, &t->generations, link)
-		if (!g->gone && !g->file.open && g->fingerprint.head.len > 0 &&
-		    (g->live || g->read_offset < g->seen.size) && dirscan_find(scan, g) == NULL) {
+		if (is_lost(g, scan)) {
 			tool_warn("warning: '%s' was truncated or rotated, and its old content is in no readable file "
 			    "beside it; any lines after byte %ju cannot be recovered", t->set.path,
 			    (uintmax_t)g->read_offset);
@@ -140,8 +163,16 @@ first_rotation_since(const struct dirscan *scan, const struct generation *empty)
 static bool
 is_file_of(const struct tracker *t, const struct candidate *c, const struct generation *newest)
 {
-	return c != NULL && c->file.open && logfile_same_inode(&c->file.info, &newest->seen) &&
-	    (t->live_birth_ns == 0 || t->live_birth_ns == logfile_birth_ns(&c->file));
+	if (c == NULL || !c->file.open || !logfile_same_inode(&c->file.info, &newest->seen))
+		return false;
+	/* The creation time, where it is known, reveals a reused inode number. */
+	return t->live_birth_ns == 0 || t->live_birth_ns == logfile_birth_ns(&c->file);
+}
+
+static bool
+is_multilog(const struct dirscan *scan)
+{
+	return listing_is_multilog(listing_basename(scan->listing->target));
 }
 
 /*
@@ -165,8 +196,9 @@ continues_empty(const struct tracker *t, const struct dirscan *scan, const struc
 	 * With no earlier file known, a copy proves nothing.  It is trusted, except under multilog, which can delete
 	 * several files in one burst.
 	 */
-	return !expired && !listing_is_multilog(listing_basename(scan->listing->target)) &&
-	    (first->file.compressed || first->error != 0 || is_file_of(t, scan->live, empty));
+	if (expired || is_multilog(scan))
+		return false;
+	return first->file.compressed || first->error != 0 || is_file_of(t, scan->live, empty);
 }
 
 static void
@@ -206,13 +238,13 @@ check_after_empty(struct tracker *t, const struct dirscan *scan, const struct ge
 
 	if (is_file_of(t, scan->live, empty) && scan->live->file.info.mtime_ns == empty->seen.mtime_ns)
 		return;
-	if (first != NULL ? continues_empty(t, scan, first) : empty_file_is_accounted_for(t, scan, empty))
-		return;
-	if (first != NULL)
+	if (first != NULL && !continues_empty(t, scan, first)) {
 		warn_expired(first);
-	else
+		t->changed = true;
+	} else if (first == NULL && !empty_file_is_accounted_for(t, scan, empty)) {
 		warn_moved_away(t);
-	t->changed = true;
+		t->changed = true;
+	}
 }
 
 void
@@ -227,7 +259,7 @@ gap_report(struct tracker *t, const struct dirscan *scan)
 	if (report_lost(t, scan) || t->history_ns == INT64_MAX || saw_every_generation(t, scan))
 		return;
 	if (newest == NULL) {
-		if (next != NULL && next != scan->live && listing_is_multilog(listing_basename(scan->listing->target)))
+		if (next != NULL && next != scan->live && is_multilog(scan))
 			warn_expired(next);
 	} else if (known != NULL && known->entry->former_target != 0 && next != NULL) {
 		tool_warn("warning: '%s' now points to '%s'; if it pointed to another file after '%s', those lines are "
