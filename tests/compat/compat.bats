@@ -7,6 +7,7 @@ bats_require_minimum_version 1.5.0
 load ../broker
 
 setup_file() { new_vhost; }
+teardown() { end_spawned; }
 
 setup() {
 	cd "$BATS_TEST_TMPDIR" || return
@@ -35,6 +36,38 @@ check() { "$BATS_TEST_DIRNAME/check" "$(dirname "$(command -v send)")" "$@"; }
 	sed -i 's/"payload"/"text"/' d2c89ad/dump/transcript
 	run -1 check d2c89ad/{checkpoint,dump}
 	[[ $output == *'checkpoint: the release had'*'dump: the release had'* ]]
+}
+
+# Each of these records ends by printing its checkpoint. The copies demand the new members as well.
+@test "the plain checkpoints of older releases gain a checksum, and a batch's gains a reply queue" {
+	cp -R "$releases"/{b9362a1,d2c89ad,5a7cc2b5} .
+	sed -i 's/"records": 5,/& "crc32": "6a69ac8a",/' {b9362a1,d2c89ad}/checkpoint/transcript
+	sed -i 's/"records": 3,/& "crc32": "63723e2c", "reply_queue": "any",/' 5a7cc2b5/batch-checkpoint/transcript
+	[ "$(grep -l crc32 ./*/*/transcript | wc -l)" = 3 ]
+	check {b9362a1,d2c89ad}/checkpoint 5a7cc2b5/batch-checkpoint
+}
+
+# The records have the members that 0.18.0 accepts.
+@test "the rollback of the upgrade page leaves checkpoints with the members of 0.18.0, which still resume" {
+	local rollback
+	rollback=$(grep '^sed .*crc32' "$tests/../docs/upgrading.md")
+	members() { json 'sorted(it)' "$1"; }
+	rolls_back() { # RECORD COMMAND...
+		rm -f state
+		echo a >input
+		"${@:2}" -l -f input --checkpoint state
+		[ "$(members state)" != "$(members "$releases/$1/files/state")" ]
+		sh -c "$rollback"
+		[ "$(members state)" = "$(members "$releases/$1/files/state")" ]
+		[ "$(stat -c %a state)" = 600 ]
+		echo b >>input
+		"${@:2}" -l -f input --checkpoint state
+	}
+	rolls_back d2c89ad/checkpoint send -q rollback
+	[ "$(receive -q rollback --until-empty | xargs)" = 'a b' ]
+	spawn server rpc-server -q rollback -c 2 cat
+	rolls_back 5a7cc2b5/batch-checkpoint rpc-call -q rollback --reject-file failed -W 60 >results
+	cmp input results
 }
 
 @test "add-release refuses a version that is already recorded" {
