@@ -210,13 +210,12 @@ adjust_prefetch(struct admission *a, const struct admission_facts *f)
 	bool needed = wanted >= a->prefetch || (2 * wanted > a->prefetch && wanted > c->load);
 	bool urgent = a->lookahead.slowed || ahead < a->lookahead.estimate;
 	bool may_shrink = urgent || (!needed && f->now - a->needed_at >= SHRINK_AFTER_MS);
+	/* Quick failures must not raise the prefetch: in an outage, each extra message is out of a peer's reach. */
+	bool may_grow = !f->outage_suspected;
 
 	if (needed)
 		a->needed_at = f->now;
-	/* Quick failures must not raise the prefetch: in an outage, each extra message is out of a peer's reach. */
-	if (wanted > a->prefetch && !f->outage_suspected)
-		a->prefetch = wanted;
-	else if (wanted < a->prefetch && may_shrink)
+	if (wanted > a->prefetch ? may_grow : may_shrink)
 		a->prefetch = wanted;
 }
 
