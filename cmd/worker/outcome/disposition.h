@@ -10,7 +10,8 @@
  *
  * Of the policy, policy_delay(N) is the delay after attempt N, or POLICY_DEAD after the last one.  policy_held() says
  * that a delay is spent in the worker, as those up to --hold are; each longer one has a retry queue.  The first such
- * queue is policy_exit_delay(), which is POLICY_NO_DELAY, the work queue itself, if there is none.
+ * queue is policy_exit_delay(), which is POLICY_NO_DELAY, the work queue itself, if there is none.  For a worker
+ * that counts no attempts, policy_backoff() doubles from a second to a minute.
  */
 #ifndef DISPOSITION_H
 #define DISPOSITION_H
