@@ -424,12 +424,12 @@ pipeline_section() { # TITLE
 	drop_all
 	: >16.jpg
 	run -1 bash <(pipeline_section 'A pipeline in a script')
-	[ "$output" = 'thumbnail of 17.jpg' ]
+	[ "$(<gallery.txt)" = 'thumbnail of 17.jpg' ]
 	echo pixels | tee 16.jpg >18.jpg
 	echo 18.jpg >waiting.txt
 	work-publish -q albums waiting.txt
 	run -0 bash <(pipeline_section 'Continuing')
-	[ "$output" = $'thumbnail of 16.jpg\nthumbnail of 18.jpg' ]
+	[ "$output" = "$(printf 'thumbnail of %s.jpg\n' 16 17 18)" ]
 	drop_all
 }
 
