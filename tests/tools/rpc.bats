@@ -439,7 +439,7 @@ worker: cannot run ./missing: No such file or directory" ]
 	send -q "$q" -t "gone_$q" two
 	run -0 rpc-call -q "$q" three
 	stop_server
-	[[ $(<s.err) == "rpc_server: message '"*"': cannot send the reply to 'gone_$q': the caller's queue no longer exists; acknowledging the request anyway" ]]
+	[[ $(<s.err) == "rpc_server: message '"*"': cannot send the reply to 'gone_$q': no queue has that name; acknowledging the request anyway" ]]
 	requests_are 0
 }
 

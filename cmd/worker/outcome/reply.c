@@ -213,7 +213,7 @@ on_event(struct outcomes *o, const struct outbox_event *e)
 		o->warned_caller = false;
 		break;
 	case OUTBOX_UNROUTABLE:
-		finish(o, t, o->warned_caller ? NULL : "the caller's queue no longer exists");
+		finish(o, t, o->warned_caller ? NULL : "no queue has that name");
 		o->warned_caller = true;
 		break;
 	case OUTBOX_NACKED:
