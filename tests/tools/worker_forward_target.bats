@@ -104,7 +104,8 @@ fill_target() {
 	put b c
 	await_depth 10 0 "$queue"
 	run -0 worker -q "$queue" -c 2 -W 60 -- cat
-	[ "$output $(cat log)" = 'bc ran' ]
+	[[ $output == bc || $output == cb ]]
+	[ "$(cat log)" = ran ]
 	kill -TERM "$w_pid"
 	expect_status 75 w
 	await_depth 10 1 "$queue"
@@ -116,6 +117,16 @@ fill_target() {
 	put a
 	run -75 bash -c 'set -o pipefail; worker -q "$1" --forward "$2" -- cat | true' - "$queue" "$next"
 	[[ $output == *"stopping, because the next stage has exited, and queue '$next' takes no messages"* ]]
+	await_depth 10 1 "$queue"
+}
+
+# bats test_tags=slow
+@test "a confirm that never comes is a stall too, in which a time limit gives 75" {
+	put a
+	spawn_proxy --silence 60.80
+	# shellcheck disable=SC2154 # set by spawn_proxy
+	run -75 worker -u "$through$vhost" -q "$queue" --forward "$next" -W 4 --grace 1h -- cat
+	[[ $output == *"cannot forward to queue '$next': the broker does not answer; $stalled"* ]]
 	await_depth 10 1 "$queue"
 }
 
@@ -166,7 +177,7 @@ fill_target() {
 @test "a missing permission before the first confirm gives 77; later it is waited out" {
 	put a b
 	restrict '' '' '.*'
-	guest_url=$url
+	export guest_url=$url # for teardown
 	run -77 stage -u "$url" -- "${echoing[@]}"
 	[ ! -s log ]
 	declare_queue "$next"
@@ -186,17 +197,37 @@ fill_target() {
 	[ "$(bodies)" = 'a b c' ]
 }
 
+# bats test_tags=slow
+@test "a worker that cannot connect to declare its target says so, and takes no job" {
+	need_control ctl vhosts
+	put a
+	restrict '.*' '.*' '.*'
+	export guest_url=$url # for teardown
+	"$broker" ctl set_user_limits "rmq-test-$queue" '{"max-connections": 1}'
+	spawn_stage -u "$url" -c 1
+	await_log "cannot forward to queue '$next': .*limit.*; $stalled" w.err
+	[ "$(depth "$queue")" -eq 1 ]
+	"$broker" ctl clear_user_limits "rmq-test-$queue" all
+	expect_status 0 w
+	[ "$(bodies)" = a ]
+}
+
+# RabbitMQ 4 reads the limit from a persistent term.
+limit_messages() { # BYTES
+	"$broker" ctl eval "application:set_env(rabbit, max_message_size, $1), persistent_term:put(max_message_size, $1)."
+}
+
 # bats test_tags=harm
 @test "a line that the broker refuses as too large counts as status 65, and is not repeated" {
 	need_control ctl
 	limit=$("$broker" ctl eval 'application:get_env(rabbit, max_message_size, 0).')
-	"$broker" ctl eval 'application:set_env(rabbit, max_message_size, 1000).'
+	limit_messages 1000
 	put big
 	long=(--forward-lines "$next" --order-by routing-key -- printf 'first\n%02000d\nlast\n' 0)
 	run worker -q "$queue" --until-done -W 60 "${long[@]}"
 	without=$status
 	run worker -q "$queue" --until-done -W 60 --attempts 3 "${long[@]}"
-	"$broker" ctl eval "application:set_env(rabbit, max_message_size, $limit)."
+	limit_messages "$limit"
 	[ "$without $status" = '65 1' ]
 	[[ $output == *"cannot forward its output: PRECONDITION_FAILED"*"; it goes to '$queue.dead'"* ]]
 	[ "$(bodies) $(get_pika "$queue.dead")" = 'first first big' ]
