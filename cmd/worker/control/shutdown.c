@@ -29,13 +29,6 @@ shutdown_is_urgent(const struct shutdown *s)
 	return s->reasons >= 1U << SHUTDOWN_FLEET;
 }
 
-/* The first error gives the status.  But 69 promises that nothing is in doubt, so a later 75 replaces it. */
-static bool
-replaces_status(const struct shutdown *s, int status)
-{
-	return s->status == EX_OK || (s->status == EX_UNAVAILABLE && status == EX_TEMPFAIL);
-}
-
 void
 shutdown_request(struct shutdown *s, enum shutdown_reason reason, int code)
 {
@@ -43,7 +36,7 @@ shutdown_request(struct shutdown *s, enum shutdown_reason reason, int code)
 		s->signals++;
 	else if (reason == SHUTDOWN_SIGNAL && !shutdown_has(s, SHUTDOWN_FLEET))
 		s->signal = code;
-	else if (reason == SHUTDOWN_ERROR && replaces_status(s, code))
+	else if (reason == SHUTDOWN_ERROR && s->status == EX_OK)
 		s->status = code;
 	else if (reason == SHUTDOWN_IN_DOUBT)
 		s->status = EX_TEMPFAIL;
@@ -153,14 +146,12 @@ shutdown_verdict(const struct shutdown *s, const struct shutdown_summary *run)
 {
 	if (shutdown_has(s, SHUTDOWN_BROKEN_PIPE))
 		return (struct shutdown_verdict){ EX_IOERR, SIGPIPE, VERDICT_REPORTED };
-	if (run->not_copied && replaces_status(s, EX_TEMPFAIL))
-		return (struct shutdown_verdict){ EX_TEMPFAIL, 0, VERDICT_REPORTED };
-	if (run->recounted && s->status == EX_UNAVAILABLE)
-		return (struct shutdown_verdict){ EX_TEMPFAIL, 0, VERDICT_RECOUNTED };
 	if (s->status != EX_OK)
 		return (struct shutdown_verdict){ s->status, 0, VERDICT_REPORTED };
 	if (s->signal == SIGINT)
 		return (struct shutdown_verdict){ EX_OK, SIGINT, VERDICT_REPORTED };
+	if (run->not_copied)
+		return (struct shutdown_verdict){ EX_TEMPFAIL, 0, VERDICT_REPORTED };
 	if (run->unreachable && !was_stopped(s))
 		return (struct shutdown_verdict){ EX_UNAVAILABLE, 0, VERDICT_UNREACHABLE };
 	if (run->recounted)

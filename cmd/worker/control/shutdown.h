@@ -17,7 +17,7 @@ enum shutdown_reason {
 	SHUTDOWN_TIME_LIMIT,
 	SHUTDOWN_FLEET,
 	SHUTDOWN_SIGNAL,	/* shutdown_request()'s `code' is the signal number */
-	SHUTDOWN_ERROR,		/* `code' is the exit status; the first error wins, but 75 replaces 69 */
+	SHUTDOWN_ERROR,		/* `code' is the exit status; the first error wins */
 	SHUTDOWN_IN_DOUBT,	/* the outcome of a message is unknown; exit status 75 overrides errors */
 	SHUTDOWN_BROKEN_PIPE	/* the output's reader has gone; overrides all other reasons */
 };

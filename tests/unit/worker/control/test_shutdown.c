@@ -12,8 +12,7 @@
 
 /*
  * Capitals are requests: finished, nothing left, time limit, fleet drain, SIGTERM, SIGINT, errors 70 and 74, broken
- * pipe, errors 69 and 75.  Small letters are facts: idle, released, closed, flushed, deliveries arriving,
- * and the deadline.
+ * pipe.  Small letters are facts: idle, released, closed, flushed, deliveries arriving, and the deadline.
  */
 static const struct row {
 	const char	*events;
@@ -49,14 +48,6 @@ static const struct row {
 	{ "T", STAGE_DRAINING, 0, 0, { .unreachable = true } },
 	{ "F", STAGE_DRAINING, 75, 0, { .not_copied = true } },
 	{ "F", STAGE_DRAINING, 75, 0, { .recounted = true } },
-	{ "I", STAGE_DRAINING, 75, 0, { .not_copied = true } },
-	{ "E", STAGE_DRAINING, 70, 0, { .not_copied = true, .recounted = true } },
-	{ "U", STAGE_DRAINING, 69 },
-	{ "U", STAGE_DRAINING, 75, 0, { .not_copied = true } },
-	{ "U", STAGE_DRAINING, 75, 0, { .recounted = true } },
-	{ "UH", STAGE_DRAINING, 75 },
-	{ "UE", STAGE_DRAINING, 69 },
-	{ "EH", STAGE_DRAINING, 70 },
 	{ "T", STAGE_DRAINING, 1, 0, .counters = { .max_taken = 2, .succeeded = 1 } },
 	{ "F", STAGE_DRAINING, 1, 0, { .until = FINISH_WHEN_EMPTY }, { .failed = 1 } },
 	{ "F", STAGE_DRAINING, 0, 0, { .until = FINISH_WHEN_EMPTY }, { .failed = 1, .succeeded = 1 } },
@@ -77,8 +68,7 @@ play(struct shutdown *s, const char *event)
 		int		 code;
 	} requests['a'] = { ['F'] = { SHUTDOWN_FINISHED }, ['L'] = { SHUTDOWN_TIME_LIMIT }, ['D'] = { SHUTDOWN_FLEET },
 	    ['T'] = { SHUTDOWN_SIGNAL, SIGTERM }, ['I'] = { SHUTDOWN_SIGNAL, SIGINT }, ['E'] = { SHUTDOWN_ERROR, 70 },
-	    ['O'] = { SHUTDOWN_ERROR, 74 }, ['P'] = { SHUTDOWN_BROKEN_PIPE }, ['N'] = { SHUTDOWN_DRAINED },
-	    ['U'] = { SHUTDOWN_ERROR, 69 }, ['H'] = { SHUTDOWN_ERROR, 75 } };
+	    ['O'] = { SHUTDOWN_ERROR, 74 }, ['P'] = { SHUTDOWN_BROKEN_PIPE }, ['N'] = { SHUTDOWN_DRAINED } };
 	struct shutdown_facts f = { .now = 1 };
 
 	for (; *event != '\0'; event++) {
