@@ -22,16 +22,16 @@ enum move_cause {
 	MOVE_SOURCE,
 	/* Failures of single messages: this one and the next ones, one for each failure in enum move_stay. */
 	MOVE_STAYED,
-	/* Other failures. */
-	MOVE_GREW = MOVE_STAYED + STAY_UNMATCHED,
+	/* Other failures.  They follow the STAY_UNMATCHED values that MOVE_STAYED reserves. */
+	MOVE_GREW = MOVE_STAYED + STAY_UNMATCHED,	/* the source grew, as refused copies came back to it */
 	MOVE_PREFETCH_FULL,
 	MOVE_FEWER,		/* --count was not reached */
 	MOVE_FAILURES,
 	/* Doubts. */
 	MOVE_UNCONFIRMED,	/* the target has not confirmed some copies */
 	MOVE_LAST_ACKS,		/* the source's channel was not closed in order, so the last acks may be lost */
-	MOVE_UNVERIFIED,
-	MOVE_ABANDONED,
+	MOVE_UNVERIFIED,	/* the source has not answered since some acks, so they may be lost */
+	MOVE_ABANDONED,		/* the connection ended with deliveries that a quorum queue may now drop */
 	/* Messages that the move has not reached. */
 	MOVE_CUT_SHORT,		/* a signal or --count came before the end of the queue */
 	MOVE_LEFT_OUT,
@@ -42,7 +42,7 @@ struct move_facts {
 	struct move_totals totals;
 
 	/* Failures, each as an exit status or 0. */
-	int		 run_status;	/* of the move itself, such as a time limit or a failed command */
+	int		 run_status;	/* of the move itself, such as 1 at its time limit, or a failed command's */
 	int		 target_status, source_status;
 	int		 refused_status;	/* of the first message that stayed as STAY_REFUSED */
 	bool		 same_error;	/* the source has failed with the error of the target */

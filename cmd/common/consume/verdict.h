@@ -11,6 +11,8 @@
  *	no subscription in time		69 (EX_UNAVAILABLE)
  *	too few messages		1 (EX_FEWER), or 75 if lost connections make their number uncertain
  *	an unfinished --until-done	1
+ *
+ * A doubt is a message with an unknown fate: its ack may be lost, the queue may drop it, or it may be a duplicate.
  */
 #ifndef CONSUME_VERDICT_H
 #define CONSUME_VERDICT_H

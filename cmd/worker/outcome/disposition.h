@@ -26,12 +26,14 @@ enum disposition_event {
 	EVENT_REQUEUE,		/* a requeue that was decided earlier is due */
 	EVENT_DUE,		/* a retry is due; DO_NOTHING lets it wait for a job slot */
 	EVENT_NO_SLOT,		/* a retry waits in the worker, and no job slot will be free for it */
-	/* The circuit breaker lets a held message go; see breaker_release(). */
-	EVENT_RELEASED, EVENT_OFFERED, EVENT_CHARGED,
+	/* The circuit breaker lets a held message go in one of these three ways; see breaker_release(). */
+	EVENT_RELEASED,		/* the outage is over, or the message was held for too long */
+	EVENT_OFFERED,		/* an idle peer may try the message */
+	EVENT_CHARGED,		/* it was held for too long, and its last failure uses an attempt after all */
 	EVENT_SUSPENDED,	/* repeats each second while a paused or unhealthy worker stays subscribed */
 	EVENT_YIELDED,		/* a paused or unhealthy worker leaves the queue to other consumers */
 	EVENT_UNDELAYED,	/* with --retry-type=native, the queue has redelivered without the delay */
-	EVENT_COPY_FAILED,
+	EVENT_COPY_FAILED,	/* the copy for a retry or dead queue was not confirmed */
 	EVENT_NONE
 };
 
@@ -49,7 +51,7 @@ struct disposition_facts {
 
 	/* These describe the message. */
 	bool		 keyed;		/* the message has an --order-by key, for which later ones wait */
-	bool		 kept;		/* the message is stored, so it can run again without a redelivery */
+	bool		 kept;		/* the worker still has the body, so the job can run again without a redelivery */
 	bool		 redelivered;
 	bool		 worn;		/* the message is near its queue's delivery limit */
 	bool		 counted;	/* requeuing the message could exceed a delivery limit */
@@ -57,7 +59,8 @@ struct disposition_facts {
 	int64_t		 held_ms;	/* time since the message was delivered */
 	int64_t		 remaining_ms;	/* what is left of the message's retry delay */
 	bool		 unsaved;	/* the message has used an attempt that its headers do not show yet */
-	unsigned	 backoffs, excuses;
+	unsigned	 backoffs;	/* how often it was held after a failure that used no attempt */
+	unsigned	 excuses;	/* how many of its failures the health check has answered for */
 
 	/* These describe the message's queue. */
 	bool		 has_attempts;	/* QUEUE.dead and the retry queues can be used */
