@@ -65,7 +65,9 @@ has_reply(const struct request *r)
 static size_t
 held_size(const struct request *r)
 {
-	return has_reply(r) ? MAX(r->len + r->reply.properties.len + r->reply.body.len, REQUESTS_MIN_SIZE) : 0;
+	size_t size = r->len + r->reply.properties.len + r->reply.body.len;
+
+	return has_reply(r) ? MAX(size, REQUESTS_MIN_SIZE) : 0;
 }
 
 static void
@@ -81,8 +83,10 @@ requests_settle(struct requests *q, struct request *r, enum request_state state)
 	LIST_REMOVE(r, bucket);
 	r->state = state;
 	q->unanswered--;
-	q->answered += state != REQUEST_UNDELIVERED;
-	q->undelivered += state == REQUEST_UNDELIVERED;
+	if (state == REQUEST_UNDELIVERED)
+		q->undelivered++;
+	else
+		q->answered++;
 	if (has_reply(r))
 		q->newest_reply = MAX(q->newest_reply, r->number);
 	q->held_bytes += held_size(r);
@@ -141,6 +145,13 @@ requests_close(struct requests *q)
 	TAILQ_CONCAT(&q->due, &q->waiting, order);
 }
 
+/* The next run must send such a line again.  A skipped line is rejected instead, so that the batch can end. */
+static bool
+leaves_gap(const struct requests *q, const struct request *r)
+{
+	return q->gapless && (r->state == REQUEST_UNANSWERED || r->state == REQUEST_UNDELIVERED);
+}
+
 struct request *
 requests_next_due(struct requests *q)
 {
@@ -148,29 +159,55 @@ requests_next_due(struct requests *q)
 
 	while ((r = TAILQ_FIRST(&q->due)) != NULL) {
 		move(r, &q->due, &q->printed);
-		q->last_cookie += has_reply(r);
-		q->has_gap |= q->gapless && !has_reply(r) && r->state != REQUEST_SKIPPED;
+		if (has_reply(r))
+			q->last_cookie++;
+		if (leaves_gap(q, r))
+			q->has_gap = true;
 		r->cookie = q->has_gap ? UINT64_MAX : q->last_cookie;
 		if (has_reply(r) && !q->has_gap)
-			break;
+			return r;
 	}
-	return r;
+	return NULL;
+}
+
+/* A line whose output is not completely written is rejected, and counts neither as a success nor as a failure. */
+static void
+count_result(struct requests *q, struct request *r, bool is_written)
+{
+	r->rejected = true;
+	if (!is_written)
+		return;
+	switch (r->state) {
+	case REQUEST_SUCCEEDED:
+		r->rejected = false;
+		q->succeeded++;
+		break;
+	case REQUEST_FAILED:
+	case REQUEST_SKIPPED:
+		q->failed++;
+		break;
+	case REQUEST_UNANSWERED:
+	case REQUEST_UNDELIVERED:
+		break;
+	}
 }
 
 struct request *
 requests_next_done(struct requests *q, uint64_t written, bool abandoned)
 {
 	struct request *r;
+	bool is_written;
 
 	if (abandoned)
 		requests_next_due(q);
-	if ((r = TAILQ_FIRST(&q->printed)) == NULL || (r->cookie > written && !abandoned))
+	if ((r = TAILQ_FIRST(&q->printed)) == NULL)
+		return NULL;
+	is_written = r->cookie <= written;
+	if (!is_written && !abandoned)
 		return NULL;
 	TAILQ_REMOVE(&q->printed, r, order);
 	q->held_bytes -= held_size(r);
-	r->rejected = r->state != REQUEST_SUCCEEDED || r->cookie > written;
-	q->succeeded += !r->rejected;
-	q->failed += (r->state == REQUEST_FAILED || r->state == REQUEST_SKIPPED) && r->cookie <= written;
+	count_result(q, r, is_written);
 	return r;
 }
 
@@ -189,9 +226,15 @@ requests_are_done(const struct requests *q)
 int
 requests_status(const struct requests *q, uint64_t withheld, bool input_remains)
 {
-	if (q->unanswered > withheld || q->answered > q->succeeded + q->failed)
+	bool may_still_run = q->unanswered > withheld;
+	bool has_unwritten_reply = q->answered > q->succeeded + q->failed;
+	bool has_unsent_line = input_remains || q->unanswered > 0 || q->undelivered > 0;
+
+	if (may_still_run || has_unwritten_reply)
 		return graver(q->error, EX_TEMPFAIL);
-	if (input_remains || q->unanswered + q->undelivered > 0)
+	if (has_unsent_line)
 		return graver(q->error, EX_UNAVAILABLE);
-	return graver(q->error, q->failed > 0 ? EX_FEWER : EX_OK);
+	if (q->failed > 0)
+		return graver(q->error, EX_FEWER);
+	return q->error;
 }

@@ -4,11 +4,11 @@
  *
  * Every line passes through three lists, with or without a reply:
  *
- *	waiting		for its reply, or behind a line that has none yet
+ *	waiting		for its reply, or for that of an earlier line
  *	due		to be printed
  *	printed		until its output is completely written
  *
- * A gapless run, which has a checkpoint, prints nothing behind a line that a later run must send again.
+ * A gapless run, which has a checkpoint, prints nothing from the first line that a later run must send again.
  */
 #ifndef RPC_REQUESTS_H
 #define RPC_REQUESTS_H
