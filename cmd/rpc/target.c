@@ -8,18 +8,44 @@
 #include "rpc/target.h"
 #include "tool/tool.h"
 
-enum { MAX_RECOUNTS = 2 };	/* for the warning of a missing server; a slow count of zero proves nothing */
+/*
+ * A busy broker can report no consumers without having counted them.  Such an unknown count is repeated this often, so
+ * that one busy moment does not suppress the warning that no server listens.
+ */
+enum { MAX_RECOUNTS = 2 };
 
-/* Another connection's exclusive queue cannot be counted, but it takes requests. */
+/* The queue is down, or it is missing and --keep-trying waits for it. */
+static bool
+must_await_queue(const struct rpc_target *t, const struct rmq_event *e)
+{
+	return e->code == RMQ_CODE_UNAVAILABLE || (e->code == REPLY_NOT_FOUND && t->keeps_trying);
+}
+
+/* --require-server needs a known count, while the warning can do without one. */
+static bool
+must_count_again(struct rpc_target *t, const struct rmq_event *e)
+{
+	if (e->count != RMQ_COUNT_UNKNOWN)
+		return false;
+	if (e->code != 0 || t->what->needs_server)
+		return true;
+	return t->recounts++ < MAX_RECOUNTS;
+}
+
+/* Only a missing queue is an error.  Another connection's exclusive queue refuses the count, but takes requests. */
 static bool
 on_count(struct rpc_target *t, struct rmq *mq, const struct rmq_event *e, struct rmq_error *why)
 {
-	bool awaited = e->code == RMQ_CODE_UNAVAILABLE || (e->code == REPLY_NOT_FOUND && t->keeps_trying);
-	bool known = e->count != RMQ_COUNT_UNKNOWN, unserved = known && e->code == 0 && e->consumers == 0;
+	bool is_counted = e->code == 0 && e->count != RMQ_COUNT_UNKNOWN;
+	bool unserved = is_counted && e->consumers == 0;
 
-	if (awaited)	/* Declaring it makes the session retry until the queue exists and is up. */
+	if (must_await_queue(t, e)) {
+		/* Declaring it makes the session retry until the queue exists and is up. */
 		rmq_declare_queue(mq, &(struct rmq_queue){ .name = t->what->queue, .declare = RMQ_FIND });
-	if (awaited || (!known && (e->code != 0 || t->what->needs_server || t->recounts++ < MAX_RECOUNTS))) {
+		rmq_count_queue(mq, t->what->queue);
+		return true;
+	}
+	if (must_count_again(t, e)) {
 		rmq_count_queue(mq, t->what->queue);
 		return true;
 	}
