@@ -16,12 +16,16 @@
 
 #define TOO_LONG "cannot send %s: longer than %zu bytes (see --max-message)"
 
-/* Behind an exchange, one queue can refuse a line that another has already had answered. */
+/* Returns true while a new line would overtake one that the broker has refused. */
 static bool
 has_refused_line(const struct rpc_run *run)
 {
-	return rpc_backoff_is_active(&run->backoff, run->mq) &&
-	    (run->target.what->queue != NULL || requests_find(&run->requests, run->backoff.line) != NULL);
+	if (!rpc_backoff_is_active(&run->backoff, run->mq))
+		return false;
+	if (run->target.what->queue != NULL)
+		return true;
+	/* Of an exchange's queues, one can keep refusing a line that the server of another has already answered. */
+	return requests_find(&run->requests, run->backoff.line) != NULL;
 }
 
 bool
@@ -157,35 +161,49 @@ reject_rest_of_file(struct rpc_run *run)
 		if (!in->at_end)
 			input_read(in);
 		piece = input_take(in, in->at_end ? 0 : 1);
-	} while ((piece.len == 0 || rejects_write_piece(&run->rejects, piece, in->at_end)) &&
-	    run->rejects.name != NULL && !in->at_end && in->error == 0);
+		if (piece.len > 0 && !rejects_write_piece(&run->rejects, piece, in->at_end))
+			break;
+	} while (run->rejects.name != NULL && !in->at_end && in->error == 0);
 	if (in->error != 0)
 		read_failed(run);
 	return piece.len > 0 || !in->at_end;
 }
 
-/* A signal may have ended the writer too, so the end of the input then completes no line. */
+/* A pipe that is empty and has no writer left has nothing more, even if its end has not been read. */
+static bool
+has_unread_input(const struct input *in)
+{
+	struct pollfd rest = { .fd = in->fd, .events = POLLIN };
+
+	if (in->at_end)
+		return false;
+	return poll(&rest, 1, 0) != 1 || rest.revents != POLLHUP;
+}
+
 static bool
 reject_read_lines(struct rpc_run *run)
 {
 	struct input *in = run->in;
-	struct pollfd rest = { .fd = in->fd, .events = POLLIN };
 	uint64_t sent = in->records;
 	bool had_ended = in->at_end, unread;
 	struct rmq_bytes line;
 	size_t partial;
 
-	for (in->max_message = SIZE_MAX;; rejects_write_piece(&run->rejects, line, true)) {
+	in->max_message = SIZE_MAX;
+	for (;;) {
 		if (run->rejects.name != NULL)
 			input_complete_record(in);
-		in->at_end = in->at_end && (had_ended || run->signal == 0);
+		/* A signal may have ended the writer too, so the end of the input then completes no line. */
+		if (run->signal != 0 && !had_ended)
+			in->at_end = false;
 		if (input_next(in, &line) != INPUT_RECORD)
 			break;
+		rejects_write_piece(&run->rejects, line, true);
 	}
 	if ((partial = input_take(in, 0).len) > 0)
 		tool_warn("an incomplete record of %zu byte%s was read from %s but not sent", partial, plural(partial),
 		    in->name);
-	unread = !in->at_end && (poll(&rest, 1, 0) != 1 || rest.revents != POLLHUP);
+	unread = has_unread_input(in);
 	if (unread && run->rejects.name != NULL)
 		tool_warn("input remains unread in %s, and is not in '%s'", in->name, run->rejects.name);
 	return unread || partial > 0 || in->records > sent;
@@ -198,5 +216,7 @@ rpc_reject_unsent(struct rpc_run *run)
 
 	if (run->requests.gapless)
 		return input_peek(run->in, NULL) != INPUT_END && run->in->end < input_size(run->in);
-	return fstat(run->in->fd, &st) == 0 && S_ISREG(st.st_mode) ? reject_rest_of_file(run) : reject_read_lines(run);
+	if (fstat(run->in->fd, &st) == 0 && S_ISREG(st.st_mode))
+		return reject_rest_of_file(run);
+	return reject_read_lines(run);
 }
