@@ -85,30 +85,53 @@ on_nacked(struct rpc_run *run, const struct rmq_event *e)
 	rpc_backoff_nacked(&run->backoff, run->mq, e->cookie);
 }
 
+/* A blocked publisher is always told.  Other news of the connection is for a terminal or -v. */
 static void
-on_event(struct rpc_run *run, const struct rmq_event *e)
+track_link(struct rpc_run *run, const struct rmq_event *e)
 {
+	/* The count of a mistyped queue closes the channel, and only the error about that queue is of interest. */
 	bool is_resubscription = e->taken_back || (e->type == RMQ_READY && run->link.taken_back);
 	const char *words = link_event(&run->link, e);
 
-	if (words != NULL && !is_resubscription && (e->type == RMQ_BLOCKED || connect_verbose || tool_has_terminal())) {
+	if (words == NULL || is_resubscription)
+		return;
+	if (e->type == RMQ_BLOCKED || connect_verbose || tool_has_terminal()) {
 		tool_warn("%s", words);
 		causes_reported(e);
 	}
+}
+
+static void
+on_event(struct rpc_run *run, const struct rmq_event *e)
+{
+	track_link(run, e);
 	if (e->type == RMQ_READY && run->active_at < 0)
 		run->active_at = rmq_now();
-	if (e->type == RMQ_READY || e->type == RMQ_SUBSCRIBED || e->type == RMQ_ANSWERED)
+	switch (e->type) {
+	case RMQ_READY:
+	case RMQ_SUBSCRIBED:
+	case RMQ_ANSWERED:
 		rpc_prepare(run, e);
-	else if (e->type == RMQ_RETURNED)
+		break;
+	case RMQ_RETURNED:
 		rpc_undelivered(run, e->cookie, EX_NOUSER, rmq_bytes(route_explain(e)));
-	else if (e->type == RMQ_REFUSED)
+		break;
+	case RMQ_REFUSED:
 		rpc_refused(run, e);
-	else if (e->type == RMQ_NACKED)
+		break;
+	case RMQ_NACKED:
 		on_nacked(run, e);
-	else if (e->type == RMQ_MADE && e->vanished)
-		reply_queue_vanished(&run->queue);
-	else if (e->type == RMQ_LOST)	/* An earlier long job must not hide a request that vanishes now. */
+		break;
+	case RMQ_MADE:
+		if (e->vanished)
+			reply_queue_vanished(&run->queue);
+		break;
+	case RMQ_LOST:	/* An earlier long job must not hide a request that vanishes now. */
 		run->warning_ms = WARNING_MS;
+		break;
+	default:
+		break;
+	}
 }
 
 static bool
@@ -247,6 +270,25 @@ wait_for_more(struct rpc_run *run)
 	}
 }
 
+static bool
+awaits_nothing(const struct rpc_run *run)
+{
+	const struct requests *q = &run->requests;
+
+	if (q->stopped && q->unanswered == 0)
+		return true;
+	/* No reply after a gap is printed, so only the confirms are awaited then. */
+	return q->has_gap && rmq_counts(run->mq).unsettled == 0;
+}
+
+static bool
+is_over(const struct rpc_run *run)
+{
+	if (has_passed(run->exit_by))
+		return true;
+	return requests_are_done(&run->requests) && run->queue.deleter == NULL;
+}
+
 /* Returns false when the run is over. */
 static bool
 take_turn(struct rpc_run *run)
@@ -268,12 +310,12 @@ take_turn(struct rpc_run *run)
 	if (has_passed(rpc_mark_time(run)))
 		rpc_save_mark(run);
 	rpc_send_lines(run);
-	if ((q->stopped && q->unanswered == 0) || (q->has_gap && rmq_counts(run->mq).unsettled == 0))
+	if (awaits_nothing(run))
 		close_run(run);
 	if (q->closed && run->next == NULL && !output_pending(&run->out))	/* No line that is left has a reply. */
 		rpc_finish_requests(run, true);
 	reply_queue_step(&run->queue);
-	if ((requests_are_done(q) && run->queue.deleter == NULL) || has_passed(run->exit_by))
+	if (is_over(run))
 		return false;
 	rpc_show_progress(run);
 	wait_for_more(run);
@@ -310,7 +352,9 @@ open_files(struct rpc_run *run)
 static void
 start(struct rpc_run *run)
 {
-	progress_start(!isatty(run->in->fd) && (progress_beside_output() || (run->out.escape && print_is_plain())));
+	bool prints_lines_to_terminal = run->out.escape && print_is_plain();
+
+	progress_start(!isatty(run->in->fd) && (progress_beside_output() || prints_lines_to_terminal));
 	rpc_connect(run);
 }
 
@@ -320,7 +364,7 @@ finish(struct rpc_run *run)
 	struct rmq_counts counts = rmq_counts(run->mq);
 	uint64_t withheld = counts.unsettled - counts.in_doubt;
 	uint64_t refused = count_failed_publishes(run->mq) - run->failed_publishes;
-	bool input_remains;
+	bool input_remains, reader_was_signalled;
 
 	rmq_free(run->mq);
 	reply_queue_free(&run->queue);
@@ -334,7 +378,8 @@ finish(struct rpc_run *run)
 	if (rpc_mark_time(run) >= 0)
 		rpc_save_mark(run);
 	rpc_summarize(run, withheld, refused, input_remains);
-	if (run->out.error != 0 && (run->signal == 0 || run->out.error != EPIPE))
+	reader_was_signalled = run->out.error == EPIPE && run->signal != 0;	/* Our own signal then ends the run. */
+	if (run->out.error != 0 && !reader_was_signalled)
 		requests_stop(&run->requests, rpc_output_failed(run));
 	requests_stop(&run->requests, rpc_batch_status(run));
 	return requests_status(&run->requests, withheld, input_remains);
