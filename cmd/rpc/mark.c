@@ -63,11 +63,15 @@ rpc_mark_is_at_end(const struct rpc_run *run)
 void
 rpc_pass_line(struct rpc_run *run, const struct request *r)
 {
-	if (r->cookie > run->out.settled || run->rejects.write_error != 0 ||
-	    (r->rejected && !rejects_write_piece(&run->rejects, (struct rmq_bytes){ r->len, r->line }, true)))
+	if (r->cookie > run->out.settled)	/* Its output is not written and synced, or it comes after a gap. */
+		return;
+	if (run->rejects.write_error != 0)	/* An earlier line could not be rejected, so the mark stays before it. */
+		return;
+	if (r->rejected && !rejects_write_piece(&run->rejects, (struct rmq_bytes){ r->len, r->line }, true))
 		return;
 	run->mark = (struct input_position){ .offset = r->end, .lines = r->number };
-	run->checkpoint.failed += r->rejected;
+	if (r->rejected)
+		run->checkpoint.failed++;
 }
 
 int64_t
