@@ -75,7 +75,9 @@ rpc_print_replies(struct rpc_run *run)
 	while (!output_full(&run->out)) {
 		if (run->next == NULL)
 			run->next = requests_next_due(&run->requests);
-		if (run->next == NULL || (run->next->state == REQUEST_FAILED && !report_failure(run, run->next)))
+		if (run->next == NULL)
+			break;
+		if (run->next->state == REQUEST_FAILED && !report_failure(run, run->next))
 			break;
 		print_reply(run, run->next);
 		run->next = NULL;
