@@ -26,12 +26,14 @@ make_label(struct rmq_bytes tag, bool terminal, struct rmq_buffer *label)
 {
 	static struct format format;
 	static bool compiled;
+	struct rmq_delivery message = { .body = tag };
 	char why[64];
 
-	compiled = compiled || format_compile_label(&format, "%s\\t", NULL, why, sizeof why);
-	return compiled &&
-	    format_label(&format, &(struct received){ .delivery = &(struct rmq_delivery){ .body = tag } }, terminal,
-	    label) && rmq_buffer_add(label, "", 1);
+	if (!compiled)
+		compiled = format_compile_label(&format, "%s\\t", NULL, why, sizeof why);
+	if (!compiled || !format_label(&format, &(struct received){ .delivery = &message }, terminal, label))
+		return false;
+	return rmq_buffer_add(label, "", 1);
 }
 
 void
