@@ -65,7 +65,7 @@ rpc_pass_line(struct rpc_run *run, const struct request *r)
 {
 	if (r->cookie > run->out.settled)	/* Its output is not written and synced, or it comes after a gap. */
 		return;
-	if (run->rejects.write_error != 0)	/* An earlier line could not be rejected, so the mark stays before it. */
+	if (run->rejects.write_error != 0)	/* An earlier line could not be rejected. */
 		return;
 	if (r->rejected && !rejects_write_piece(&run->rejects, (struct rmq_bytes){ r->len, r->line }, true))
 		return;

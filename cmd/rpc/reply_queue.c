@@ -255,7 +255,7 @@ reply_queue_delete(struct reply_queue *q, struct rmq *mq, const struct rmq_confi
 	if (mq == NULL)
 		mq = q->spare = rmq_open(config);
 	else
-		q->is_unavailable = true;	/* until RMQ_STOPPED, which a quorum queue without a majority withholds */
+		q->is_unavailable = true;	/* until RMQ_STOPPED, for which a quorum queue needs a majority */
 	if (mq != NULL)
 		rmq_stop_consuming(mq);	/* A consumer would declare its deleted queue again. */
 	q->deleter = mq;

@@ -42,7 +42,8 @@ struct rpc_run {
 
 /* setup.c */
 void	rpc_connect(struct rpc_run *run);
-void	rpc_prepare(struct rpc_run *run, const struct rmq_event *e);	/* for RMQ_READY, RMQ_SUBSCRIBED, RMQ_ANSWERED */
+/* Call it for RMQ_READY, RMQ_SUBSCRIBED and RMQ_ANSWERED. */
+void	rpc_prepare(struct rpc_run *run, const struct rmq_event *e);
 void	rpc_check_reply_queue(struct rpc_run *run);	/* replaces the session if another reply queue is needed */
 
 /* feed.c */
@@ -65,7 +66,7 @@ bool	rpc_mark_is_at_end(const struct rpc_run *run);
 void	rpc_pass_line(struct rpc_run *run, const struct request *r);
 int64_t	rpc_mark_time(const struct rpc_run *run);	/* when rpc_save_mark() is due; -1: never */
 void	rpc_save_mark(struct rpc_run *run);
-void	rpc_save_reply_queue(struct rpc_run *run);	/* stores a new queue's name in the checkpoint, if there is one */
+void	rpc_save_reply_queue(struct rpc_run *run);	/* stores a new queue's UUID in any checkpoint */
 bool	rpc_output_is_overwritten(const struct rpc_run *run);	/* whether it is a file that was opened with > */
 int	rpc_batch_status(const struct rpc_run *run);	/* 1 if any run had a failed line; mentions earlier ones */
 
