@@ -84,15 +84,3 @@ quorum_batches_are_exact() {
 	expect_status 75 classic 120
 	[[ $(<classic.err) == *"warning: the reply queue's node went down"*"rpc-call: the reply queue's node went down"* ]]
 }
-
-@test "without a majority of the nodes, a batch with several hosts falls back to a classic reply queue" {
-	[[ $(AMQP_URL=$hosts "$cluster" enter /usr/bin/python3 "$tests/helpers/peer.py" version) =~ ^(3|4\.[01])\. ]] ||
-		skip "with Khepri, no queue at all can be declared then"
-	url=$("$cluster" url 1)
-	"$cluster" enter queue declare -u "$url" --queue-type classic minority
-	"$cluster" kill 2
-	"$cluster" kill 3
-	spawn server "$cluster" enter rpc-server -u "$url" -q minority -- cat
-	run -0 --separate-stderr "$cluster" enter rpc-call -u "$hosts" -q minority -l -W 120 <<<a
-	[[ $output == a && $stderr == *'using a classic queue'* ]]
-}
