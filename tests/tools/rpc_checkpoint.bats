@@ -31,7 +31,7 @@ spawn_batch() { spawn caller sh -c 'exec rpc-call "$@" >>results' sh "${options[
 has_passed() { grep -qs "\"records\": $1," state; } # LINES
 
 # bats test_tags=core
-@test "a stopped batch prints nothing behind a gap, and the same command finishes it" {
+@test "a stopped batch prints nothing after a gap, and the same command finishes it" {
 	write_input a bad slow b c
 	spawn_batch --window 2
 	await_log '^c$' runs
