@@ -27,7 +27,7 @@ break_disk() { # CALL ERRNO [NTH]
 
 # For each kind of file, the exit status if the first, second, ... call fails with EIO; "-" means that there is no such
 # call. A cell is a regular expression, because a slow run saves its checkpoint more often. A status of 0 comes with a
-# warning, as does the 1 of set_aside and the 75 of rescue, which these runs have on a healthy disk too.
+# warning, as does the 1 of batch and set_aside and the 75 of rescue, which these runs have on a healthy disk too.
 table='
 kind        sync          dirsync       rename        close
 stdout      74            -             -             74
@@ -37,6 +37,7 @@ discard     74            74            -             74
 stream      73(,74)+      0(,0)+        73(,74)+      73(,74)+
 checkpoint  73,74         0,0           73,74         73,74
 follow      73(,74)+      0(,0)+        73(,74)+      73(,74)+
+batch       73(,74)+      (1,)+74(,1)+  73(,74)+      untried
 rejects     74            74            -             74
 spool       69            0,0,0,0,0     69            69
 set_aside   74            1,1,1         74,74         74
@@ -84,6 +85,23 @@ checkpoint_check() {
 follow_run() { checkpoint_run --follow=once; }
 follow_check() { checkpoint_check --follow=once; }
 
+# The server fails "bad". After the next run, each line is in the output, and that one is in the reject file.
+batch_run() {
+	printf '%s\n' m bad >log
+	"${disk[@]}" rpc-call -q "$served" -l -f log --checkpoint state --reject-file failed -W 60 >>out
+}
+batch_check() {
+	rpc-call -q "$served" -l -f log --checkpoint state --reject-file failed -W 60 >>out || [ $? -eq 1 ]
+	[ "$(sort -u out | xargs), $(sort -u failed)" = 'bad m, bad' ]
+}
+
+serve_batch() {
+	served=$q
+	declare_queue "$served"
+	spawn server rpc-server -q "$served" -- awk '{ print; exit $0 == "bad" }'
+	await_consumers 10 1 "$served"
+}
+
 # Only status 67 says that the reject file has the record.
 rejects_run() { echo m >log && "${disk[@]}" send -e amq.direct -r "$q" -l -f log --on-error skip --reject-file bad; }
 rejects_check() { [[ $status -eq 74 || $(<bad) == m ]]; }
@@ -113,7 +131,7 @@ play() { # KIND...
 	local -A expected
 	for kind; do
 		read -r _ 'expected[sync]' 'expected[dirsync]' 'expected[rename]' 'expected[close]' < <(grep "^$kind " <<<"$table")
-		for call in sync dirsync rename close; do
+		for call in ${calls:-sync dirsync rename close}; do
 			for ((nth = 1; ; nth++)); do
 				q=$kind.$call.$nth
 				mkdir "$BATS_TEST_TMPDIR/$q"
@@ -147,6 +165,13 @@ play() { # KIND...
 	stream=$q
 	send -q "$stream" --queue-type stream m
 	play stream checkpoint follow
+}
+
+# The mock would fail the last close of the reject file, although an earlier close has already checked those bytes.
+# bats test_tags=slow
+@test "each failure of a batch's output, reject file or checkpoint" {
+	serve_batch
+	calls='sync dirsync rename' play batch
 }
 
 # bats test_tags=slow
@@ -237,6 +262,18 @@ play() { # KIND...
 	run -74 "${disk[@]}" send -e amq.direct -r "$q" -l -f log --on-error skip --reject-file bad --checkpoint state
 	[ "${lines[0]}" = "send: cannot write reject file 'bad': Input/output error" ]
 	grep -q '"offset": 0,' state
+}
+
+@test "a batch's checkpoint does not pass a line whose reject file cannot be synced" {
+	serve_batch
+	for nth in {1..9}; do
+		rm -rf state failed out injected
+		break_disk sync "$EIO" "$nth"
+		run batch_run
+		[[ $output != *"cannot write reject file 'failed': Input/output error"* ]] || break
+	done
+	[[ $status -eq 74 && $output == *'cannot write reject file'* ]]
+	grep -q '"records": [01],' state
 }
 
 @test "a failed close or directory sync at a rotation stops the receiver" {
