@@ -124,7 +124,7 @@ answers() { receive -q answers --until-empty -F '%{correlation-id}:%s\n' | sort 
 	be_patient
 	await_depth 60 0 rpc_queue
 	touch go.b
-	await 60 is_settled rpc_queue
+	strictly await 30 is_settled rpc_queue # The next consumer timeout would repair a wrong join.
 	[ "$(answers) $(wc -l <runs)" = 'b:7 2' ]
 }
 
