@@ -238,6 +238,8 @@ forget_connection(struct rmq *mq, const struct rmq_error *e)
 		mq->relapses = 0;	/* The connection was worth making. */
 	publisher_restart(&mq->publisher, refused || refused_alone);
 	mq->publisher.holds_all = mq->publisher.holds_all || refused;
+	if (e->code == AMQP_INTERNAL_ERROR)
+		steps_note_problem(mq, RMQ_SETUP_FAILED);
 	parking_lost(mq, e);
 	channel_forget(mq, true);
 	topology_reset(mq, e);
@@ -309,8 +311,6 @@ recovery_down(struct rmq *mq)
 	}
 	if (e.refusal.kind == RMQ_REFUSAL_CONSUMER_LIMIT)
 		consumers_limited(mq->consumers);
-	if (e.code == AMQP_INTERNAL_ERROR)
-		steps_note_problem(mq, RMQ_SETUP_FAILED);
 	suspect_record(mq, &e);
 	if (!avoidable && fail_on_poison(mq, &loss))
 		return;
