@@ -170,7 +170,7 @@ has_passed() { grep -qs "\"records\": $1," state; } # LINES
 	[[ $output != *warning* ]]
 	cmp in caller.out
 	run -0 on_terminal "rpc-call ${options[*]} >results"
-	[[ $output == *"warning: the output lacks the results of 2 earlier lines; if > has erased them, delete 'state'"* ]]
+	[[ $output == *"warning: the output lacks the results of 2 earlier lines; if > has erased them, delete 'state' to start over, and use >>"* ]]
 	run -0 sh -c 'exec rpc-call "$@" >results' sh "${options[@]}"
 	[ -z "$output" ]
 }

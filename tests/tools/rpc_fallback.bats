@@ -19,7 +19,7 @@ setup() {
 	echo a >in
 }
 
-warning='rpc-call: warning: the broker provides no quorum queue for the replies'
+warning='rpc-call: warning: the broker provides no quorum queue for the replies, as when half of its nodes are down; using a classic queue, which --reply-queue-type classic selects at once'
 advice='; the quorum queue for the replies is unavailable, so try --reply-queue-type classic'
 
 call_two_hosts() { rpc-call -u "$through$vhost" -u "$through$vhost" -q "$q" -l -f in "$@"; }
@@ -73,8 +73,7 @@ call_two_hosts() { rpc-call -u "$through$vhost" -u "$through$vhost" -q "$q" -l -
 	run -75 rpc-call -q "$q.unserved" -l -f in --reply-queue-type quorum --idle-timeout 1
 	[[ $output != *--reply-queue-type* ]]
 	spawn_proxy --silence 60.31
-	q=$q.unserved
-	run -75 call_two_hosts --idle-timeout 1
+	run -75 rpc-call -u "$through$vhost" -q "$q.unserved" -l -f in --reply-queue-type quorum --idle-timeout 1
 	[[ $output == *'no reply from queue'*"$advice"* ]]
 }
 

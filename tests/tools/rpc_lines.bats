@@ -371,9 +371,9 @@ have_started() { [ -e reply-to ] && [ "$(wc -l <reply-to)" -ge "$1" ]; } # N
 	[[ $output == *'warning: standard output is also the reject file, so replies mix with the lines to repeat'* ]]
 }
 
-declare_bounded() { # LIMIT [ARGUMENT]
+declare_bounded() { # LIMIT [ARGUMENT [TYPE]]
 	q=$q.bounded
-	declare_queue "$q" "{\"x-queue-type\": \"classic\", \"${2:-x-max-length}\": $1, \"x-overflow\": \"reject-publish\"}"
+	declare_queue "$q" "{\"x-queue-type\": \"${3:-classic}\", \"${2:-x-max-length}\": $1, \"x-overflow\": \"reject-publish\"}"
 }
 
 # bats test_tags=slow,timing
@@ -396,8 +396,7 @@ declare_bounded() { # LIMIT [ARGUMENT]
 
 # bats test_tags=slow,timing
 @test "a full quorum queue, which takes nothing until a fifth of it has drained, is retried while replies come" {
-	q=$q.bounded
-	declare_queue "$q" '{"x-queue-type": "quorum", "x-max-length": 100, "x-overflow": "reject-publish"}'
+	declare_bounded 100 x-max-length quorum
 	mkfifo in
 	exec 7<>in
 	spawn_caller -f in --window 200 --retry-time 2 -W 60 7>&-
@@ -502,6 +501,6 @@ declare_bounded() { # LIMIT [ARGUMENT]
 		--unordered x|--unordered needs -l
 		--window 64 x|--window needs -l
 		--reject-file f x|--reject-file needs -l
-		--idle-timeout 1 x|--idle-timeout needs -l
+		--idle-timeout 1 x|--idle-timeout needs -l, which sends a request for each line
 	END
 }

@@ -26,14 +26,25 @@ serve() { # ARG...
 	await_consumers 10 1 "$q"
 }
 
-# Leaves a request for each line in the queue, and sets $first to the name of the killed run's reply queue.
+# Sets $first to the name of the killed run's reply queue.
+kill_caller() {
+	kill -KILL "$caller_pid"
+	await_end "$caller_pid"
+	first=$(reply_queue)
+}
+
+# Leaves a request for each line in the queue.
 kill_first_run() { # LINES [OPTION...]
 	seq "$1" >in
 	spawn_batch "${@:2}"
 	await_depth 10 "$1" "$q"
-	kill -KILL "$caller_pid"
-	await_end "$caller_pid"
-	first=$(reply_queue)
+	kill_caller
+}
+
+use_bounded_queue() {
+	q=$q.bounded
+	options[1]=$q
+	declare_queue "$q" '{"x-queue-type": "quorum", "x-max-length": 1, "x-overflow": "reject-publish"}'
 }
 
 is_exact() { cmp in results && [ ! -s failed ]; }
@@ -67,14 +78,11 @@ is_exact() { cmp in results && [ ! -s failed ]; }
 
 # bats test_tags=slow,timing
 @test "replies to the killed run also keep a full queue's retries going" {
-	q=$q.bounded options[1]=$q
-	declare_queue "$q" '{"x-queue-type": "quorum", "x-max-length": 1, "x-overflow": "reject-publish"}'
+	use_bounded_queue
 	echo a >in
 	spawn_batch
 	await_depth 10 1 "$q"
-	kill -KILL "$caller_pid"
-	await_end "$caller_pid"
-	first=$(reply_queue)
+	kill_caller
 	await_consumers 10 0 "$first"
 	id=$(receive -q "$q" --peek -c 1 -F '%{correlation-id}')
 	while send -q "$q" --retry-time 0 filler 2>/dev/null; do :; done
@@ -104,9 +112,7 @@ is_exact() { cmp in results && [ ! -s failed ]; }
 	AMQP_URL=$through$vhost spawn_batch
 	await_depth 10 8 "$q"
 	kill -STOP "$proxy_pid"
-	kill -KILL "$caller_pid"
-	await_end "$caller_pid"
-	first=$(reply_queue)
+	kill_caller
 	serve -- cat
 	run -0 batch --idle-timeout 20
 	[ -z "$output" ]
