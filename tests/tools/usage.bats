@@ -43,7 +43,7 @@ load ../broker
 		receive -F json|--format=json would print only that text; use %s for the body, or -J for JSON
 		worker --concurrency=4 true|unknown option --concurrency: use --jobs
 		worker --retries=4 true|unknown option --retries: use --attempts, which also counts the first run
-		worker --dlq=a true|unknown option --dlq: with --attempts N, failed jobs go to QUEUE.dead, which has no other name
+		worker --dlq=a true|unknown option --dlq: with --attempts N, failed jobs always go to QUEUE.dead
 		queue declare --ttl=5 a|unknown option --ttl: use --message-ttl with a unit, as in --message-ttl 60s
 		queue declare --dlx=a b|unknown option --dlx: use --dead-letter-exchange
 		send --arg n:bool=2 x|'2' is neither true nor false
@@ -130,6 +130,7 @@ load ../broker
 		receive --grep=|--grep=: must not be empty
 		receive --body-json a=1|--body-json=a=1: needs PATH=VALUE
 		move --discard --grep a b|--discard takes neither --grep nor --body-json; use --filter 'body~*a*' (see
+		move --discard --grep é b|--discard takes neither --grep nor --body-json; use --filter 'body~*é*' (see
 		move --discard --grep $'a\tb' b|--discard takes neither --grep nor --body-json; use --filter EXPR (see
 		move --discard --dry-run --body-json .a=1 b|--discard takes neither --grep nor --body-json; use --filter .a=1 (see
 		worker --retry-delay=1s,5000|--retry-delay=1s,5000: needs a unit

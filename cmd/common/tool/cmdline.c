@@ -6,6 +6,7 @@
 
 #include "tool/cmdline.h"
 #include "tool/escape.h"
+#include "tool/tool.h"
 
 enum { LINE_SIZE = 4096 };
 
@@ -45,7 +46,7 @@ cmdline_word(const char *word)
 static bool
 is_printable(const char *text)
 {
-	char *shown = escape(text, strlen(text));
+	char *shown = escape_for(tool_has_terminal(), text, strlen(text));
 	bool is_same = shown != NULL && strcmp(shown, text) == 0;
 
 	free(shown);

@@ -63,7 +63,7 @@ const struct opt opt_policy[] = {
 	{ 0, "retries", .ours = "use --attempts, which also counts the first run" },
 	{ 0, "retry-delay", "LIST", set_delays, policy_options.delays, .needs_unit = true },
 	{ 0, "backoff", .ours = "use --delays" },
-	{ 0, "dlq|dead-letter-queue", .ours = "with --attempts N, failed jobs go to QUEUE.dead, which has no other name" },
+	{ 0, "dlq|dead-letter-queue", .ours = "with --attempts N, failed jobs always go to QUEUE.dead" },
 	{ 0 }
 };
 
