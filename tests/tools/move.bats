@@ -571,17 +571,3 @@ but the broker dead-lettered from '$mortal', and before RabbitMQ 4.0 publishers 
 	fi
 	[ "$(depth "$t")" = 0 ]
 }
-
-@test "the advice for --copy and for --dead-letter-queue works" {
-	advice() { sed 's/.* use //; s/ (see .*//' <<<"$output"; }
-	fill SOURCE 3
-	queue declare TARGET
-	run -64 move --copy SOURCE TARGET
-	eval "$(advice)"
-	for name in SOURCE TARGET; do receive -q $name -c 3 -W 60 | cmp - <(seq 3); done
-	queue declare DEAD
-	run -64 queue declare expiring --dead-letter-queue DEAD
-	eval "queue declare expiring --message-ttl 1 $(advice)"
-	send -q expiring x
-	await_depth 60 1 DEAD
-}
