@@ -88,17 +88,17 @@ def choose_stages(choose, folder, once):
     runners = [[], ["--resident"]] + [["--batch", "4,50ms"]] * (not once)
     bounded = choose.choice([["convert"], ["index"], ["convert", "index"]])
     stages = []
-    for name, target in ("split", "convert"), ("convert", "index"), ("index", None):
+    for name in "split", "convert", "index":
         arguments = {"x-queue-type": choose.choice(["classic", "quorum"])}
         if name in bounded:
             arguments |= {"x-max-length": BOUND, "x-overflow": "reject-publish"}
-        options = ["-P", choose.choice("124"), *choose.choice(runners)]
-        if target:
-            by_line = name == "split" or "--batch" in options
-            options += ["--forward-lines" if by_line else "--forward", f"{folder.name}.{target}"]
-        elif once:
-            options += ["--once", "index.once"]
-        stages.append(Stage(name, folder, arguments, options))
+        stages.append(Stage(name, folder, arguments, ["-P", choose.choice("124"), *choose.choice(runners)]))
+    split, convert, index = stages
+    by_line = "--batch" in convert.options + index.options  # a batch reads and prints a line for each message
+    split.options += ["--forward-lines", convert.queue]
+    convert.options += ["--forward-lines" if by_line else "--forward", index.queue]
+    if once:
+        index.options += ["--once", "index.once"]
     return stages
 
 
