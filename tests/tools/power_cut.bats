@@ -97,12 +97,12 @@ queue_has_bytes() { cmp <(printf %b "$1") <(receive -q "$q" --until-empty -F '%r
 
 @test "--joblog ends an unfinished line, and adds nothing to a whole one" {
 	for cut in '{"seq":' '\0\0'; do
-		printf %b "$cut" >jobs
+		printf %b "$cut" >job.log
 		for _ in 1 2; do
 			send -q "$q" m
-			worker -q "$q" -c 1 --joblog jobs --joblog-format json true
+			worker -q "$q" -c 1 --joblog job.log --joblog-format json true
 		done
-		cmp <(head -n 1 jobs) <(printf '%b\n' "$cut")
-		[ "$(sed 1d jobs | cut -c 1-8 | xargs -d '\n')" = '{"seq":1 {"seq":1' ]
+		cmp <(head -n 1 job.log) <(printf '%b\n' "$cut")
+		[ "$(sed 1d job.log | cut -c 1-8 | xargs -d '\n')" = '{"seq":1 {"seq":1' ]
 	done
 }

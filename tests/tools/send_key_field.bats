@@ -53,7 +53,7 @@ arrived() { # FILE KEY...
 	[ -z "$output" ]
 	arrived input warn error
 	run -65 send -e "$q" --routing-key-from .log.level -f input
-	[[ ${lines[0]} == *"use --routing-key-from '.\"log.level\"'" ]]
+	[[ ${lines[0]} == *"for that member, use --routing-key-from '.\"log.level\"'" ]]
 }
 
 @test "a dotted name gets no warning in a value, in text, or beside the nested member" {

@@ -47,7 +47,7 @@ bool	logfile_detect_format(struct logfile *file);
 /* Returns the file's creation time, which reveals a reused inode number; 0 if it is unknown. */
 int64_t	logfile_birth_ns(const struct logfile *file);
 bool	logfile_stat(struct logfile *file);	/* updates .info; returns false and sets errno on failure */
-void	logfile_sync(const struct logfile *file);	/* ignores a failure, which is for the file's writer to report */
+void	logfile_sync(const struct logfile *file);	/* ignores a failure, which the file's writer must report */
 /*
  * Reads like pread(2), and fails with EBADMSG if compressed data is damaged.  In a compressed file, a read at an
  * earlier offset decompresses again from the beginning.

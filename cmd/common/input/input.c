@@ -396,7 +396,7 @@ input_skip_late_delimiter(struct input *in)
 {
 	if (in->records == 0 || uses_splitter(in) || is_preceded_by(in, input_delimiter(in)))
 		return true;
-	/* If this read finds the end, the run reads no more, so a delimiter that comes later is left to the next run. */
+	/* If this read finds the end, the run reads no more, so a later delimiter is left to the next run. */
 	input_read(in);
 	if (unread(in).len == 0 || skip_prefix(in, input_delimiter(in)))
 		return true;

@@ -5,8 +5,8 @@
  * Bytes are read in large pieces and cut at a delimiter, or kept whole until
  * the end.  A record borrows its bytes: they stay until the next input_read().
  * NUL bytes (but see .skips_nuls), carriage returns and records of any length
- * are left as they are; a last record needs no delimiter.  JSON that has a newline
- * for its delimiter is cut where each object ends: see splitter.h.  With
+ * are left as they are; a last record needs no delimiter.  JSON that has a
+ * newline for its delimiter is cut where each object ends: see splitter.h.  With
  * .firstline, a record has one or more lines: see multiline.h.
  *
  *	while ((what = input_next(&in, &record)) == INPUT_RECORD)

@@ -72,7 +72,7 @@ update_deadline(struct send_shutdown *s, const struct send_state *state, int64_t
 {
 	const struct send_plan *plan = s->plan;
 	bool has_work = !state->was_up || state->unsettled > 0 || state->record_waits;
-	/* A single message's time runs from the end of its input.  With several, it restarts whenever one is settled. */
+	/* A single message's time runs from the end of its input.  With several, each settled one restarts it. */
 	bool may_start = state->input_ended || !plan->single;
 	bool restarts = state->settled > s->settled && !plan->single;
 

@@ -73,7 +73,7 @@ struct tool {
 	const struct opt	*groups[TOOL_GROUPS];	/* ended by NULL; --help and --version are added */
 	const struct opt *const	*brief;			/* the first group that is in --help too; NULL: all are */
 	struct alias		 aliases[9];
-	const char		*examples[TOOL_EXAMPLES + 1];	/* for --help, ended by NULL; "@" is the program's name */
+	const char		*examples[TOOL_EXAMPLES + 1];	/* ended by NULL; "@" is the program's name */
 	bool			 runs_operands;	/* they are a command, which has options of its own */
 	bool			 name_operands;	/* they are names, so options may follow them */
 	const char		*commands;	/* that may be the first operand, for shells: "name\thelp\n" of each */
