@@ -51,7 +51,7 @@ struct disposition_facts {
 
 	/* These describe the message. */
 	bool		 keyed;		/* the message has an --order-by key, for which later ones wait */
-	bool		 kept;		/* the worker still has the body, so the job can run again without a redelivery */
+	bool		 kept;		/* the worker has the body, so the job can run again without a redelivery */
 	bool		 redelivered;
 	bool		 worn;		/* the message is near its queue's delivery limit */
 	bool		 counted;	/* requeuing the message could exceed a delivery limit */
