@@ -118,6 +118,16 @@ count_unstarted(const struct worker *w, struct admission_facts *f)
 		}
 }
 
+/*
+ * Returns the time from the end of a job to the delivery that replaces its message, which the prefetch has to bridge.
+ * With --forward, the ack first waits for a confirm, and so for the broker's disk.
+ */
+static int64_t
+refill_time(const struct worker *w)
+{
+	return rmq_answer_time(w->mq) + w->outcomes.target.confirm_ms;
+}
+
 static bool
 is_ready(const struct worker *w)
 {
@@ -129,7 +139,7 @@ gather_facts(struct worker *w, int64_t now)
 {
 	const struct handover *handover = &w->outcomes.handover;
 	const struct schedule *s = &w->schedule;
-	struct admission_facts f = { .now = now, .round_trip_ms = rmq_answer_time(w->mq),
+	struct admission_facts f = { .now = now, .round_trip_ms = refill_time(w),
 	    .capacity = rmq_progress(w->mq).capacity,
 	    .ready = is_ready(w), .stopping = shutdown_requested(&w->shutdown),
 	    .outage_suspected = breaker_suspects_outage(&w->outcomes.breaker),

@@ -5,6 +5,8 @@
 usage: proxy.py                 one connection, and no other one after it
        proxy.py --idle SECS     a load balancer: cuts every connection on which no byte went for this time
        proxy.py --delay SECS    a distant broker: what it says arrives at least this much later
+       proxy.py --late-confirms SECS  a slow disk: delays what the broker says by this time if it has a confirm, and
+                                prints a line on standard error for each delay
        proxy.py --silence CLASS.METHOD[@N]  of each connection: nothing of the channel on which the broker says this,
                                 from the first or N-th time on
        proxy.py --poison TEXT   closes each connection, as a crash of the broker does, in place of a frame with this text
@@ -122,6 +124,23 @@ class Silence:
             if self.left == 0:
                 self.channel = channel
         return kind != HEARTBEAT and channel == self.channel
+
+
+class LateConfirms(Silence):
+    def __init__(self, seconds: str) -> None:
+        self.seconds, self.rest, self.has_confirm = float(seconds), b"", False
+
+    def keeps(self, frame: bytes) -> bool:
+        self.has_confirm |= frame[0] == METHOD and struct.unpack_from(">HH", frame, 7) == ACK
+        return False
+
+    def __call__(self, data: bytes) -> bytes:
+        self.has_confirm = False
+        passed = super().__call__(data)
+        if self.has_confirm:
+            print("delayed", file=sys.stderr, flush=True)
+            time.sleep(self.seconds)
+        return passed
 
 
 def internal_error(text):
@@ -357,7 +376,7 @@ def connect(client, answers=bytes, requests=bytes):
 
 
 FILTERS = {"--delay": delay, "--silence": Silence, "--poison": Poison, "--reset": Reset, "--withhold": Withhold,
-           "--rate": Throttle, "--product": Product}
+           "--rate": Throttle, "--product": Product, "--late-confirms": LateConfirms}
 REQUEST_FILTERS = {"--stall": Stall, "--outage": Outage, "--ignore": Ignore, "--rate": Throttle}
 
 

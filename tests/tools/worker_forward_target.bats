@@ -75,6 +75,16 @@ fill_target() {
 	[ "$(depth "$queue") $(depth "$next")" = '0 0' ]
 }
 
+# bats test_tags=timing
+@test "short jobs do not wait for each other's slow confirms" {
+	fill "$queue" 60
+	spawn_proxy --late-confirms 0.05
+	# shellcheck disable=SC2154 # set by spawn_proxy
+	run -0 stage -u "$through$vhost" -- cat
+	[ "$(depth "$next")" -eq 60 ]
+	[ "$(wc -l <proxy.err)" -lt 45 ]
+}
+
 # bats test_tags=slow
 @test "a full target holds the output, for longer than a reply, without another job or attempt" {
 	fill_target

@@ -20,6 +20,7 @@ struct outbox_message {
 	struct outbox_message	**handle;
 	void			*owner;
 	uint64_t		 cookie;
+	int64_t			 submitted_at;
 };
 
 struct outbox {
@@ -85,7 +86,8 @@ outbox_submit(struct outbox *o, const struct rmq_message *message, struct outbox
 	if (!rmq_publish(outbox_connect(o), &numbered, error))
 		return false;
 	*handle = m = allocate(sizeof *m);
-	*m = (struct outbox_message){ .outbox = o, .handle = handle, .owner = owner, .cookie = numbered.cookie };
+	*m = (struct outbox_message){ .outbox = o, .handle = handle, .owner = owner, .cookie = numbered.cookie,
+	    .submitted_at = rmq_now() };
 	TAILQ_INSERT_TAIL(&o->in_flight, m, next);
 	return true;
 }
@@ -118,7 +120,8 @@ take_outcome(struct outbox *o, uint64_t cookie, enum outbox_event_type type, str
 
 	TAILQ_FOREACH(m, &o->in_flight, next)
 		if (m->cookie == cookie) {
-			*event = (struct outbox_event){ .type = type, .owner = m->owner, .error = &o->error };
+			*event = (struct outbox_event){ .type = type, .owner = m->owner, .error = &o->error,
+			    .submitted_at = m->submitted_at };
 			outbox_cancel(m);
 			return true;
 		}

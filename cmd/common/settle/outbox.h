@@ -30,6 +30,7 @@ enum outbox_event_type {
 struct outbox_event {
 	enum outbox_event_type	 type;
 	void			*owner;		/* the pointer given to outbox_submit() */
+	int64_t			 submitted_at;	/* when the message was submitted */
 	const struct rmq_error	*error;		/* valid until the next outbox_next() */
 };
 

@@ -10,6 +10,7 @@
 #include "worker/outcome/downstream.h"
 
 enum { PAUSE_MS = 1000, STALL_MS = 5000 };
+enum { MAX_CONFIRM_MS = 100 };	/* a longer wait comes from a full queue or an outage rather than from a disk */
 
 /* The queue belongs to the next stage, so it gets none of the arguments that are meant for this worker's own. */
 static void
@@ -67,6 +68,7 @@ downstream_next(struct downstream *d, struct outbox_event *e, int64_t now)
 	if (!has_event)
 		return false;
 	if (e->type == OUTBOX_CONFIRMED) {
+		d->confirm_ms = MIN(now - e->submitted_at, d->has_confirmed ? d->confirm_ms : MAX_CONFIRM_MS);
 		d->has_confirmed = true;
 		d->waiting_since = now;
 		d->failure[0] = '\0';

@@ -31,6 +31,7 @@ struct downstream {
 	bool		 backlog;	/* some output could not be submitted yet */
 	int64_t		 waiting_since;	/* the start of the wait, or its last progress; 0: nothing is awaited */
 	int64_t		 resume_at;	/* the end of the pause; 0: there is none */
+	int64_t		 confirm_ms;	/* the shortest wait for a confirm, up to a limit; 0 before the first */
 	char		 failure[600];	/* why a message has failed since the last confirm; "": none has */
 };
 
