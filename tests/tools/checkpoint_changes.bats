@@ -94,6 +94,17 @@ send_in_two_runs() { # BEFORE AFTER OPTION...
 	[ "$(received)" = a,b,c ]
 }
 
+@test "a resumed --multiline run skips a first line that takes several reads" {
+	local skip=(-l --multiline '^[abc]' --max-message 9 --on-error skip --reject-file bad)
+	echo a >file
+	resume "${skip[@]}"
+	printf 'b%0300000d\nc\n more\n' 0 >>file
+	run -65 resume "${skip[@]}"
+	[ "$(received)" = 'a,c, more' ]
+	sed -n 2p file | cmp - bad
+	[ "$(json 'it["lines"]' state)" = 4 ]
+}
+
 @test "the delimiter that a last record gains makes no message" {
 	local before after options
 	while read -r before after options; do

@@ -128,8 +128,11 @@ can_checkpoint(struct sender *s)
 {
 	const char *error;
 
-	if (s->checkpoint.state.path == NULL || s->checkpoint.state.saved || input_peek(&s->in, NULL) != INPUT_RECORD ||
-	    (error = track_save(s, true)) == NULL)
+	if (s->checkpoint.state.path == NULL || s->checkpoint.state.saved)
+		return true;
+	if (s->skipping)	/* The input is in the middle of a record, where only input_skip() can continue. */
+		return true;
+	if (input_peek(&s->in, NULL) != INPUT_RECORD || (error = track_save(s, true)) == NULL)
 		return true;
 	sender_fail(s, EX_IOERR, "%s", error);
 	return false;
