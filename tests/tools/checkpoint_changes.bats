@@ -62,7 +62,7 @@ send_in_two_runs() { # BEFORE AFTER OPTION...
 	spawn sender send -q "$q" -l --window 1 --retry-time 10m -f file --checkpoint state
 	await_depth 60 1 "$q"
 	overwrite_byte 3000
-	receive -q "$q" -c 3 -W 60 >/dev/null
+	spawn reader receive -q "$q" # The sender stops at its next save, which can come before the last line.
 	expect_status 74 sender
 	grep -F 'the file was overwritten while it was being read' sender.err
 	q=$q.next
