@@ -1,5 +1,5 @@
-# zlib for --follow and --long.  It is loaded at the first compressed log or body, so that no other run pays for it at
-# its start; only a static program links it.
+# zlib for --follow, --long and the checksum of --checkpoint.  It is loaded on first use, so that no other run pays for
+# it at its start; only a static program links it.
 
 find_package(ZLIB REQUIRED)
 target_include_directories(cmd_tool SYSTEM PUBLIC ${ZLIB_INCLUDE_DIRS})
