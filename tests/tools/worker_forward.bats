@@ -215,3 +215,10 @@ write_handler() { # WORDS-THAT-ANSWER
 		-q a -q b --forward b -- cat
 	refused "--forward-lines cannot name 'task_queue'" --forward-lines task_queue -- cat
 }
+
+@test "a success ends a run of failures for --halt-after, even before its output is confirmed" {
+	write_handler 'echo "$id $((id % 2)) text"'
+	seq 20 | work-publish -q "$queue" -l
+	run -1 stage --until-done --attempts 1 --halt-after 2 -p 20 --resident --forward "$next" -- ./handler
+	[ "$(depth "$next") $(depth "$queue.dead")" = '10 10' ]
+}

@@ -44,6 +44,13 @@ log_word(const struct task *t, enum task_fate fate)
 	return t->owned ? words[fate] : "lost";
 }
 
+void
+outcome_note_success(struct outcomes *o)
+{
+	if (breaker_succeeded(&o->breaker, rmq_now()))
+		tool_warn("a job succeeded; resuming at full speed");
+}
+
 /* If the message's channel was lost, it is remembered instead, and acknowledged when it is redelivered. */
 static void
 acknowledge(struct outcomes *o, const struct task *t, bool succeeded)
@@ -56,8 +63,8 @@ acknowledge(struct outcomes *o, const struct task *t, bool succeeded)
 		o->counters->succeeded++;
 		recount_acked(&o->recount, t->message);
 	}
-	if (succeeded && t->result.kind != RESULT_NONE && breaker_succeeded(&o->breaker, rmq_now()))
-		tool_warn("a job succeeded; resuming at full speed");
+	if (succeeded && t->result.kind != RESULT_NONE && !t->forwards)
+		outcome_note_success(o);
 }
 
 /* Warns once when a retried message is rejected, as the retry queue has changed its routing key to the queue's name. */

@@ -68,6 +68,8 @@ void	outcome_dispose(struct outcomes *o, struct task *t, enum task_fate fate);
 /* Acknowledges the task or batch of a successful job.  With --once, the ack waits for outcome_sync_once(). */
 void	outcome_succeeded(struct outcomes *o, struct task *t);
 void	outcome_sync_once(struct outcomes *o);
+/* Ends a run of failures for the circuit breaker and --halt-after.  The ack does that, unless the job forwards. */
+void	outcome_note_success(struct outcomes *o);
 /* Writes the attempt's line to --joblog, unless it has been written already. */
 void	outcome_log(struct outcomes *o, struct task *t, const char *outcome);
 /* Sets last_error to `how' and the last line of `output'. */
