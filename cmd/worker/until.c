@@ -34,13 +34,22 @@ until_read_input(struct worker *w)
 	}
 }
 
-/* With --until-eof, the first count follows the end of the input, so it includes all that the writer has published. */
+/*
+ * With --until-eof, the queues are counted after the end of the input, so that includes all that the writer has
+ * published.  A worker that has reached --count looks earlier, as the writer may be waiting for room in its queue.
+ */
+static bool
+awaits_input(const struct worker *w)
+{
+	return w->input_open && !counters_at_limit(&w->counters);
+}
+
 int64_t
 until_deadline(const struct worker *w)
 {
 	int64_t when;
 
-	if (w->finish.mode == FINISH_NEVER || w->input_open || !subscriber_is_idle(w) || queues_returning(w))
+	if (w->finish.mode == FINISH_NEVER || awaits_input(w) || !subscriber_is_idle(w) || queues_returning(w))
 		return -1;
 	if ((when = empty_time(&w->empty, link_active_at(w->mq, w->counters.active_at))) == -1)
 		return -1;
@@ -113,6 +122,7 @@ gather_facts(struct worker *w, unsigned i, const struct rmq_event *e)
 	int64_t now = rmq_now(), quiet_ms = now - w->counters.active_at;
 	enum empty_verdict verdict = empty_judge(&w->empty, &q->others, e, window, quiet_ms);
 	bool retries = c->state == COPIES_ON && policy_longest_delay() > 0;
+	bool is_empty = verdict == EMPTY_YES || verdict == EMPTY_OWED;
 
 	if (verdict == EMPTY_STALLED && !q->passed_over)
 		tool_warn("queue '%s' has %" PRIu32 " message%s but delivers none to this worker; another consumer is "
@@ -122,7 +132,7 @@ gather_facts(struct worker *w, unsigned i, const struct rmq_event *e)
 		empty_warn_unknown(e, q->name);
 	backlog_check_alone(w, i);
 	return (struct finish_facts){ .now = now, .quiet_ms = quiet_ms, .rounds = w->empty.rounds,
-	    .empty = verdict == EMPTY_YES || verdict == EMPTY_OWED, .at_limit = counters_at_limit(&w->counters),
+	    .empty = is_empty && !w->input_open, .at_limit = counters_at_limit(&w->counters),
 	    .has_ready = e->messages > 0 || verdict == EMPTY_UNKNOWN, .terminal = tool_has_terminal(),
 	    .settles = retries || c->found > 1 || d->redelivered || w->link.loss != NULL,
 	    .requeue_pending = departures_requeue_pending(d) && rmq_queue_type(w->mq, i) != RMQ_QUEUE_CLASSIC,

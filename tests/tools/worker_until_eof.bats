@@ -80,3 +80,14 @@ write_stages() { # PAGE-THAT-FAILS
 	[[ $output == *"--until-eof waits for the end of a pipe, but standard input is a terminal; use --until-done"* ]]
 	run -67 worker -q "$queue.none" --until-eof --declare=passive -- true </dev/null
 }
+
+@test "after the jobs of --count, a further one gives 1 without the end of the input, which may be waiting for room" {
+	mkfifo input
+	put a b
+	run -1 timeout -s KILL 20 worker -q "$queue" --until-eof -c 1 -- true <>input
+	await_depth 10 1 "$queue"
+	run -1 worker -q "$queue" --until-eof -c 1 -W 3 -- true <>input
+	[[ $output == *"stopped before all jobs were done" ]]
+	put c
+	run -0 worker -q "$queue" --until-eof -c 1 -- true </dev/null
+}
