@@ -226,15 +226,34 @@ results_check_deleted(struct worker *w)
 		    "with copytruncate");
 }
 
-/* A command may ignore its write errors, so its status 0 is believed only if its output file still has room. */
+/* Closing an ended job's file makes room, which would hide that the outputs of running jobs are cut. */
+static void
+check_room(struct worker *w, struct task *ended)
+{
+	int error = output_file_probe(ended->output.file, OUTPUT_FILE_BLOCK);
+	struct task *t;
+
+	if (error == 0)
+		return;
+	if (ended->output.write_error == 0)
+		ended->output.write_error = output_file_probe(ended->output.file, 1);
+	if (error == EFBIG)	/* that limit is the file's own */
+		return;
+	SCHEDULE_FOREACH_IN(t, &w->schedule, TASK_RUNNING)
+		if (t->output.file != -1 && output_file_may_be_cut(t->output.file))
+			t->output.write_error = error;
+}
+
+/* A command may ignore its write errors, so its status 0 is believed only if its output file has had room. */
 static bool
 fail_if_cut(struct task *t)
 {
 	bool succeeded = t->result.code == 0 && t->result.reason == REASON_NONE;
 
-	if (!succeeded || t->output.file == -1 || (t->result.error = output_file_probe(t->output.file)) == 0)
+	if (!succeeded || t->output.write_error == 0)
 		return false;
 	t->result.reason = REASON_OUTPUT_CUT;
+	t->result.error = t->output.write_error;
 	task_close_output_file(t);
 	return true;
 }
@@ -248,6 +267,8 @@ results_ended(struct worker *w, struct task *t)
 		(void)pipe_drained(t->errors);
 		output_io(&w->err, 0);
 	}
+	if (t->output.file != -1)
+		check_room(w, t);
 	if (fail_if_cut(t) || task_publishes_output(t) || w->output == OUTPUT_OURS)
 		return true;
 	if (w->output == OUTPUT_LINES)

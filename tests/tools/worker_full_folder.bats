@@ -65,3 +65,28 @@ cramped() { on_small_disk size=64k 'TMPDIR=disk worker -W 60 "$@"' -q "$queue" "
 		sh -c 'head -c "$(cat)" /dev/zero'
 	[ "$(receive -q "$queue.next" --until-empty -F '%S\n')" = 5 ]
 }
+
+# The first job fills the folder.  The second writes then, and ends only when the first one's file is gone.
+write_overlapping_jobs() {
+	cat >overlap <<-'END'
+		#!/bin/sh
+		await() { until "$@"; do sleep 0.02; done; }
+		has_room() { (echo >disk/spare) 2>/dev/null; }
+		case $1 in
+		runaway) head -c 200000 /dev/zero; touch filled; await test -e tried ;;
+		early) await test -e filled; echo lost; touch tried; await has_room ;;
+		late) await test -e tried; await has_room; echo whole ;;
+		esac 2>/dev/null
+		exit 0
+	END
+	chmod +x overlap
+}
+
+@test "a cut output fails its job even if another job's end has made room, but a job that writes later succeeds" {
+	write_overlapping_jobs
+	put runaway early late
+	run -1 cramped --forward "$queue.next" -P 3 --until-done --attempts 1 -I {} -- ./overlap {}
+	[[ $output == *"(argument 'early'): $full"* ]]
+	[ "$(receive -q "$queue.dead" --until-empty | sort | xargs)" = 'early runaway' ]
+	[ "$(receive -q "$queue.next" --until-empty | xargs)" = whole ]
+}

@@ -13,6 +13,8 @@
 #include "worker/job/output_file.h"
 #include "worker/job/result.h"
 
+enum { MIN_BLOCK = 512 };	/* divides the block size of every file system */
+
 const char *
 output_file_folder(void)
 {
@@ -23,7 +25,7 @@ output_file_folder(void)
 
 /*
  * The file is in memory only if the folder is unusable.  It is append-only, because a command may open its standard
- * output a second time, as /dev/stdout.
+ * output a second time, as /dev/stdout.  Its modification time is 0 until the first write, even one that fails.
  */
 int
 output_file_open(void)
@@ -39,18 +41,42 @@ output_file_open(void)
 	if (fd != -1) {
 		fcntl(fd, F_SETFD, FD_CLOEXEC);
 		fcntl(fd, F_SETFL, O_RDWR | O_APPEND);
+		futimens(fd, (const struct timespec[2]){ 0 });
 	}
 	return fd;
 }
 
 int
-output_file_probe(int file)
+output_file_probe(int file, size_t size)
+{
+	static const char zeros[OUTPUT_FILE_BLOCK];
+	struct stat st;
+	size_t done = 0;
+	int error = 0;
+
+	if (fstat(file, &st) == -1)
+		return errno;
+	while (done < size && error == 0) {
+		ssize_t n = pwrite(file, zeros, size - done, st.st_size + (off_t)done);
+
+		if (n == -1)
+			error = errno;
+		else
+			done += (size_t)n;
+	}
+	if (done > 0 && ftruncate(file, st.st_size) == -1)
+		return errno;
+	return error;
+}
+
+bool
+output_file_may_be_cut(int file)
 {
 	struct stat st;
 
-	if (fstat(file, &st) == -1 || pwrite(file, "", 1, st.st_size) == -1 || ftruncate(file, st.st_size) == -1)
-		return errno;
-	return 0;
+	if (fstat(file, &st) == -1)
+		return true;
+	return st.st_mtime != 0 && st.st_size % MIN_BLOCK == 0;
 }
 
 bool

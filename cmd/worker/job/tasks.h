@@ -81,6 +81,7 @@ struct task_output {
 	struct command_pipe	*pipe;	/* NULL: none */
 	int		 file;		/* see worker/results.h; -1: none */
 	int64_t		 closed_size;	/* of the file, if task_close_output_file() has closed it; -1: it has not */
+	int		 write_error;	/* why the file could take no more at some time, as an errno value; or 0 */
 	struct rmq_buffer text;		/* instead of these: the text of a resident handler's answer */
 	struct parts	*parts;		/* holds the file's contents or the text once forwarding has begun; or NULL */
 	struct lines	 lines;		/* of the file */
