@@ -181,6 +181,7 @@ follow_table() {
 		given holding '{"n":1}' '{"n":2}'
 		move --discard {--body-json .n=1=>\1} QUEUE :: use (--filter .*) :: QUEUE: {"n":2}
 		{queue purge QUEUE --filter '.n>1'=>\1} :: use (move .*) :: QUEUE: {"n":1}
+		{queue purge --filter .n QUEUE --grep 2=>\1} :: use (move .*) :: QUEUE: {"n":1}
 		{receive -q QUEUE --filter '.n>1'=>\1 && jq -r .payload FILE} :: (move --discard.*) :: {"n":2} QUEUE: {"n":1}
 		{receive -q QUEUE --grep 1=>\1 && jq -r .payload FILE} :: (move --discard.*) :: {"n":1} QUEUE: {"n":2}
 		receive -q QUEUE --until-empty --filter .n=1 {=>\1} :: add (--peek) :: {"n":1} QUEUE: {"n":1},{"n":2}

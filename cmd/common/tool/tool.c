@@ -365,6 +365,7 @@ parse(int argc, char *argv[])
 		tool_fail(EX_OSERR, "%s", error.text);
 	if (first == -1 || !roles_check(&error))
 		tool_usage("%s", error.text);
+	foreign_refuse_selection();
 	return first;
 }
 
