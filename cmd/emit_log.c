@@ -32,6 +32,7 @@ static const enum logger_key severity_keys[] = { [DIRECT] = LOGGER_SEVERITY, [TO
 
 static int type = FANOUT;
 static const char *exchange, *key;
+static bool has_operands;
 
 static const struct opt options[] = {
 	{ .help = "Destination" },
@@ -71,7 +72,7 @@ static const char *
 type_advice(const char *actual)
 {
 	static char advice[64];
-	bool needs_key = type == FANOUT && !input_options.json && !logger_has_priority();
+	const char *more = "";
 
 	if (type == HEADERS)
 		return NULL;
@@ -79,7 +80,13 @@ type_advice(const char *actual)
 		return "use --type=headers NAME=VALUE -- TEXT";
 	if (strcmp(actual, "fanout") == 0)
 		return "add --type=fanout, and omit any key";
-	snprintf(advice, sizeof advice, "add --type=%s%s", actual, needs_key ? " -r KEY" : "");
+	if (type == FANOUT && !logger_has_priority()) {
+		if (!input_options.json)
+			more = " -r KEY";
+		else if (has_operands)	/* Envelopes have their keys, which "-" would replace. */
+			more = ", and omit the operand -";
+	}
+	snprintf(advice, sizeof advice, "add --type=%s%s", actual, more);
 	return advice;
 }
 
@@ -153,13 +160,22 @@ check_default(const struct target *target, int words, char *operands[])
 	publish_check_input(words, &destination);
 }
 
+/* Also true for a level as logging libraries write it, such as ERROR.  Then -p fails, and shows its own spelling. */
+static bool
+is_like_severity(const char *word)
+{
+	size_t len = strlen(word);
+
+	return severity_parse(word, len) != -1 || strcmp(severity_name(severity_of_key(word, len)), "notice") != 0;
+}
+
 /* Returns the option that a lone word before unread input was probably meant for. */
 static const char *
 option_for(const char *word)
 {
 	if (type != FANOUT || word == NULL)
 		return NULL;
-	return severity_parse(word, strlen(word)) != -1 ? "-p" : "-e";
+	return is_like_severity(word) ? "-p" : "-e";
 }
 
 int
@@ -170,6 +186,7 @@ main(int argc, char *argv[])
 	int taken;
 
 	tool_start(&tool, &argc, &argv);
+	has_operands = argc > 0;
 	if ((input_options.key_option != NULL || key != NULL) && !has_keys())
 		refuse_key(key != NULL ? "-r" : input_options.key_option);
 	taken = take_key(&target, argc, argv) + take_headers(argc, argv);

@@ -102,6 +102,7 @@ follow_table() {
 		emit_log -e $x {=>\1} hello world :: exchange; add (.*) :: QUEUE: hello world
 		emit_log_direct -e $x {=>\1} KEY hello world :: exchange; add (.*) :: QUEUE: hello world
 		emit_log -e $x {=>\1} -J <<<'{"routing_key":"KEY","payload":"hi"}' :: exchange; add (.*) :: QUEUE: hi
+		emit_log -e $x -J {-=>\1} <<<'{"routing_key":"KEY","payload":"hi"}' :: add (.*), and omit the operand -$ :: QUEUE: hi
 		emit_log -e $x {=>\1} -r KEY hello world :: add --type=direct or (.*) :: QUEUE: hello world
 		heard $x receive_logs_direct -e $x {=>\1} -c 1 a.b :: exchange; add (.*) :: a.b:1
 
@@ -240,6 +241,7 @@ follow_table() {
 
 		given receive_logs -q $q --until-empty
 		tty printf hi | {emit_log error=>\1 && drain $q -J | jq -r '.payload, .properties.headers.severity'} :: to send it: (.*) :: error null hi error
+		tty printf hi | {emit_log ERROR=>\1 2>/dev/null; echo $?; drain $q} :: to send it: (.*) :: 64 ERROR
 
 		given bound headers --arg host='web 1'
 		printf hi | {emit_log_headers -e $x host='web 1'=>\1} :: use ["'](.*)["'] for one message :: QUEUE: hi
