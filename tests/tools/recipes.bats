@@ -144,7 +144,10 @@ script() { printf '#!/bin/sh\n%s\n' "$2" | install /dev/stdin "$1"; } # FILE COD
 	script place-order "send -e orders -r order.new '{\"total\": 41}'"
 	replace '--within 3' '--within 60'
 	sh -e recipe
+	# A job runs under set -e, and has more commands.
+	printf '%s\n' 'set -e' "$(<recipe)" true >recipe
 	fails_with rmq 'queue wait'
+	fails_with rmq 'exchange declare'
 }
 
 @test "the traced route gives the status of the trace" {
