@@ -383,7 +383,7 @@ start_webhook() {
 	need_programs jq
 	alone /usr/bin/python3 "$tests/helpers/session.py" "$root/docs/recipes.md" 'Transform many'
 	printf '%s\n' '{"price":1}' '{"price":[]}' broken '{"price":2}' | send -l -q euros -H shop=7
-	run -1 sh -c "$(sed -n '/^rmq worker -q euros/,/convert.log/p' "$root/docs/recipes.md")"
+	run -1 sh -c "$(sed -n '/rmq worker -q euros/,/convert.log/{s/ &&$//; p;}' "$root/docs/recipes.md")"
 	[ "$(receive -q cents --until-done -F '%s %{shop}\n' | sort)" = $'{"price":100} 7\n{"price":200} 7' ]
 	[ "$(receive -q euros.dead --until-done | LC_ALL=C sort)" = $'broken\n{"price":[]}' ]
 }
