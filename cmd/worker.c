@@ -23,11 +23,11 @@
 #include "tool/cmdline.h"
 #include "tool/tool.h"
 #include "worker/binding.h"
-#include "worker/forwarding.h"
 #include "worker/input_options.h"
 #include "worker/notify.h"
 #include "worker/outcome/content.h"
 #include "worker/outcome/reply.h"
+#include "worker/pipeline.h"
 #include "worker/results.h"
 #include "worker/retry/setup.h"
 #include "worker/turns.h"
@@ -126,7 +126,7 @@ static void
 check_options(void)
 {
 	declare_check();
-	if (content_is_given() && !reply && !forwarding_is_on())
+	if (content_is_given() && !reply && !pipeline_forwards())
 		tool_usage("-C, -E and -H describe replies or forwarded messages, so they need --reply or --forward");
 	if (until_eof && isatty(STDIN_FILENO))
 		tool_usage("--until-eof waits for the end of a pipe, but standard input is a terminal; "
@@ -163,7 +163,7 @@ main(int argc, char *argv[])
 	notify_open((int)notify_fd);
 	causes_observe(notify_status);
 	w.tap = binding_choose(&config, &queues);
-	forwarding_configure(&w);
+	pipeline_configure(&w);
 	admission_init(&w.admission, &(struct admission_config){ .queues = w.nqueues, .slots = w.jobs,
 	    .load = turns_load(w.jobs), .prefetch = (size_t)prefetch, .ordered = turns_in_order(),
 	    .resident = w.resident, .counters = &w.counters });

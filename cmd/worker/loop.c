@@ -14,12 +14,12 @@
 #include "worker/backlog.h"
 #include "worker/check.h"
 #include "worker/dispatch.h"
-#include "worker/forwarding.h"
 #include "worker/log.h"
 #include "worker/notify.h"
 #include "worker/outcome/forward.h"
 #include "worker/outcome/reply.h"
 #include "worker/outcome/transfer.h"
+#include "worker/pipeline.h"
 #include "worker/report.h"
 #include "worker/results.h"
 #include "worker/run.h"
@@ -224,7 +224,7 @@ take_turn(struct worker *w)
 	forward_collect(&w->outcomes, now);
 	update_health(w);
 	dispatch_run(w, now);
-	forwarding_run(w, now);
+	pipeline_run(w, now);
 	update_health(w);
 	QUEUES_FOREACH(q, w) {
 		if (copies_provide(&q->copies, w->mq))

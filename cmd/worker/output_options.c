@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* --tag, --tagstring, --collect, the job log, --forward, and the properties of published outputs. */
 #include "message/name.h"
-#include "worker/forwarding.h"
 #include "worker/outcome/content.h"
+#include "worker/pipeline.h"
 #include "worker/results.h"
 
 struct work_output_options work_output_options;
@@ -28,9 +28,9 @@ const struct opt opt_work_output[] = {
 	{ 0, "joblog", "FILE", opt_string, &work_output_options.joblog, "append a line for each attempt to FILE" },
 	{ 0, "joblog-format", "FORMAT", opt_choice, &work_output_options.joblog_format,
 	    "format of the job log (default: parallel)", .choices = formats },
-	{ 0, "forward", "QUEUE", name_set, &forwarding_options.whole,
+	{ 0, "forward", "QUEUE", name_set, &pipeline_options.whole,
 	    "publish each successful command's output to QUEUE, before the job is acknowledged" },
-	{ 0, "forward-lines", "QUEUE", name_set, &forwarding_options.lines,
+	{ 0, "forward-lines", "QUEUE", name_set, &pipeline_options.lines,
 	    "like --forward, with a message for each non-empty line" },
 	{ 'C', "content-type", "TYPE", opt_string, &content_options.type,
 	    "with --reply or --forward: media type of the output, such as application/json", .max = 255 },

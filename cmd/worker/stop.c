@@ -12,11 +12,11 @@
 #include "loop/loop.h"
 #include "tool/plural.h"
 #include "tool/tool.h"
-#include "worker/forwarding.h"
 #include "worker/notify.h"
 #include "worker/outcome/forward.h"
 #include "worker/outcome/held.h"
 #include "worker/outcome/transfer.h"
+#include "worker/pipeline.h"
 #include "worker/report.h"
 #include "worker/results.h"
 #include "worker/stop.h"
@@ -154,7 +154,7 @@ enter_stage(struct worker *w, enum shutdown_stage previous, enum shutdown_step s
 	if (stage == STAGE_DRAINING) {
 		if (!w->link.up)
 			snprintf(w->trouble, sizeof w->trouble, "%s", rmq_trouble(w->mq));
-		else if (!forwarding_is_ready(w))
+		else if (!pipeline_is_ready(w))
 			strlcpy(w->trouble, downstream_trouble(&w->outcomes.target), sizeof w->trouble);
 		unsettled_shutdown(w->unsettled);
 	} else if (stage == STAGE_TERMINATING) {

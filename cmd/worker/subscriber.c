@@ -8,9 +8,9 @@
 #include "message/headers.h"
 #include "settle/wear.h"
 #include "tool/tool.h"
-#include "worker/forwarding.h"
 #include "worker/need.h"
 #include "worker/outcome/failure.h"
+#include "worker/pipeline.h"
 #include "worker/report.h"
 #include "worker/worker.h"
 
@@ -131,7 +131,7 @@ refill_time(const struct worker *w)
 static bool
 is_ready(const struct worker *w)
 {
-	return w->link.up && queues_decided(w) && forwarding_is_ready(w) && w->outcomes.health.state != HEALTH_STARTING;
+	return w->link.up && queues_decided(w) && pipeline_is_ready(w) && w->outcomes.health.state != HEALTH_STARTING;
 }
 
 static struct admission_facts

@@ -1,27 +1,27 @@
 /* SPDX-License-Identifier: MIT */
-/* See forwarding.h. */
+/* See pipeline.h. */
 #include <string.h>
 #include <unistd.h>
 
 #include "tool/tool.h"
-#include "worker/forwarding.h"
 #include "worker/outcome/forward.h"
+#include "worker/pipeline.h"
 #include "worker/results.h"
 #include "worker/turns.h"
 
-struct forwarding_options forwarding_options;
+struct pipeline_options pipeline_options;
 
 bool
-forwarding_is_on(void)
+pipeline_forwards(void)
 {
-	return forwarding_options.whole != NULL || forwarding_options.lines != NULL;
+	return pipeline_options.whole != NULL || pipeline_options.lines != NULL;
 }
 
 /* Returns the name of another option that decides where a command's output goes, or NULL. */
 static const char *
 find_rival(const struct worker *w)
 {
-	if (forwarding_options.whole != NULL && forwarding_options.lines != NULL)
+	if (pipeline_options.whole != NULL && pipeline_options.lines != NULL)
 		return "forward";
 	if (w->replies_to)
 		return "reply";
@@ -42,11 +42,11 @@ consumes_from(const struct worker *w, const char *queue)
 }
 
 void
-forwarding_configure(struct worker *w)
+pipeline_configure(struct worker *w)
 {
-	bool by_line = forwarding_options.lines != NULL;
+	bool by_line = pipeline_options.lines != NULL;
 	const char *option = by_line ? "--forward-lines" : "--forward";
-	const char *queue = by_line ? forwarding_options.lines : forwarding_options.whole;
+	const char *queue = by_line ? pipeline_options.lines : pipeline_options.whole;
 
 	if (queue == NULL)
 		return;
@@ -64,9 +64,9 @@ forwarding_configure(struct worker *w)
 }
 
 bool
-forwarding_is_ready(const struct worker *w)
+pipeline_is_ready(const struct worker *w)
 {
-	return !forwarding_is_on() || w->outcomes.target.declared;
+	return !pipeline_forwards() || w->outcomes.target.declared;
 }
 
 /* In a pipeline, the reader of standard output is the next stage.  Once that has exited, nobody will end the stall. */
@@ -85,9 +85,9 @@ handle_stall(struct worker *w)
 }
 
 void
-forwarding_run(struct worker *w, int64_t now)
+pipeline_run(struct worker *w, int64_t now)
 {
-	if (!forwarding_is_on())
+	if (!pipeline_forwards())
 		return;
 	forward_send(&w->outcomes, now);
 	if (w->outcomes.target.stalled)

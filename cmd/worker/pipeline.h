@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * pipeline - the worker as one stage of a pipeline: its options, and the pipe to the next stage
+ *
+ * The outputs themselves are published by worker/outcome/forward.h.
+ */
+#ifndef WORKER_PIPELINE_H
+#define WORKER_PIPELINE_H
+
+#include "worker/worker.h"
+
+struct pipeline_options {
+	const char	*whole, *lines;	/* the queues of --forward and --forward-lines; NULL: not given */
+};
+
+extern struct pipeline_options pipeline_options;
+
+bool	pipeline_forwards(void);
+/* Sets the target's configuration, or exits with 64.  Call it once the worker's own queues are known. */
+void	pipeline_configure(struct worker *w);
+bool	pipeline_is_ready(const struct worker *w);	/* false until the target is declared */
+void	pipeline_run(struct worker *w, int64_t now);	/* call in each loop iteration, after jobs have ended */
+
+#endif
