@@ -86,7 +86,8 @@ held_overdue_at(const struct outcomes *o, size_t load)
 			since = loop_earlier(since, t->until);
 			n++;
 		}
-	if (schedule_count(o->schedule, TASK_COPYING) > 0)	/* an alarm that holds up this copy would block more */
+	/* A retry leaves as a copy.  If an alarm is blocking an earlier copy, it would get stuck too, so it stays. */
+	if (schedule_count(o->schedule, TASK_COPYING) > 0)
 		return -1;
 	return n > load && !o->breaker.open ? since + policy_queued_delay(0) : -1;
 }
