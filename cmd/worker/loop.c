@@ -46,7 +46,7 @@ invalidate_tags(struct worker *w)
 
 /*
  * After a consumer timeout, the broker does not say which delivery exceeded it, and it checks only periodically.  So
- * the jobs that have run longest are blamed, unless the target of --forward may have held the messages up.
+ * the jobs that have run longest are blamed, unless the downstream queue may have held the messages up.
  */
 static void
 blame_oldest(struct worker *w)
@@ -115,7 +115,7 @@ on_ready(struct worker *w, const struct rmq_event *e)
 	}
 	queues_ready(w, first);
 	if (first) {
-		downstream_open(&w->outcomes.target, w->config);
+		downstream_open(&w->outcomes.downstream, w->config);
 		report_start(w);
 		results_chat(w, " [*] Waiting for messages. To exit press CTRL+C\n");
 	}
@@ -196,13 +196,13 @@ read_events(struct worker *w)
 			stop_signal(w, sig);
 }
 
-/* A worker whose target has stalled leaves its messages to others, just like one whose health check fails. */
+/* While the downstream queue is unavailable, a worker leaves its messages to others, as if its health check failed. */
 static void
 update_health(struct worker *w)
 {
-	const struct outcomes *o = &w->outcomes;
+	bool check_fails = w->outcomes.health.state == HEALTH_FAILING;
 
-	admission_set_unhealthy(&w->admission, o->health.state == HEALTH_FAILING || o->target.stalled);
+	admission_set_unhealthy(&w->admission, check_fails || downstream_is_unavailable(&w->outcomes.downstream));
 }
 
 /*
@@ -305,7 +305,7 @@ close_worker(struct worker *w)
 	runner_close(w->runner);
 	schedule_close(&w->schedule);
 	outbox_free(w->outcomes.replies);
-	downstream_free(&w->outcomes.target);
+	downstream_free(&w->outcomes.downstream);
 	unsettled_free(w->unsettled);
 	rmq_free(w->peers_mq);
 	rmq_free(w->mq);

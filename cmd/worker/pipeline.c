@@ -59,27 +59,27 @@ pipeline_configure(struct worker *w)
 	if (consumes_from(w, queue))
 		tool_usage("%s cannot name '%s', which this worker consumes: it would wait for itself if that queue is "
 		    "full", option, queue);
-	w->outcomes.target.config = (struct downstream_config){ .queue = queue, .by_line = by_line,
-	    .inherits = turns_options.batch == 0 };
+	w->outcomes.forward = (struct forward_mode){ .by_line = by_line, .inherits = turns_options.batch == 0 };
+	downstream_init(&w->outcomes.downstream, queue);
 }
 
 bool
 pipeline_is_ready(const struct worker *w)
 {
-	return !pipeline_forwards() || w->outcomes.target.declared;
+	return !pipeline_forwards() || downstream_is_declared(&w->outcomes.downstream);
 }
 
-/* In a pipeline, the reader of standard output is the next stage.  Once that has exited, nobody will end the stall. */
+/* The reader of standard output is the next stage.  Once that has exited, nobody will make room in its queue. */
 static void
-handle_stall(struct worker *w)
+handle_unavailable(struct worker *w)
 {
-	const struct downstream *target = &w->outcomes.target;
+	const struct downstream *d = &w->outcomes.downstream;
 
-	if (*downstream_trouble(target) != '\0')
-		outcome_note_error(&w->outcomes, downstream_trouble(target), rmq_bytes(""));
+	if (*downstream_trouble(d) != '\0')
+		outcome_note_error(&w->outcomes, downstream_trouble(d), rmq_bytes(""));
 	if (!shutdown_requested(&w->shutdown) && results_has_no_reader(STDOUT_FILENO)) {
 		tool_warn("stopping, because the next stage has exited, and queue '%s' takes no messages",
-		    target->config.queue);
+		    downstream_queue(d));
 		shutdown_request(&w->shutdown, SHUTDOWN_ERROR, EX_TEMPFAIL);
 	}
 }
@@ -90,6 +90,6 @@ pipeline_run(struct worker *w, int64_t now)
 	if (!pipeline_forwards())
 		return;
 	forward_send(&w->outcomes, now);
-	if (w->outcomes.target.stalled)
-		handle_stall(w);
+	if (downstream_is_unavailable(&w->outcomes.downstream))
+		handle_unavailable(w);
 }

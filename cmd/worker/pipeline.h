@@ -16,9 +16,9 @@ struct pipeline_options {
 extern struct pipeline_options pipeline_options;
 
 bool	pipeline_forwards(void);
-/* Sets the target's configuration, or exits with 64.  Call it once the worker's own queues are known. */
+/* Configures forwarding, or exits with 64.  Call it once the worker's own queues are known. */
 void	pipeline_configure(struct worker *w);
-bool	pipeline_is_ready(const struct worker *w);	/* false until the target is declared */
+bool	pipeline_is_ready(const struct worker *w);	/* false until the downstream queue is declared */
 void	pipeline_run(struct worker *w, int64_t now);	/* call in each loop iteration, after jobs have ended */
 
 #endif

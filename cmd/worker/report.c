@@ -17,6 +17,7 @@
 #include "worker/backlog.h"
 #include "worker/notify.h"
 #include "worker/outcome/reply.h"
+#include "worker/pipeline.h"
 #include "worker/report.h"
 #include "worker/results.h"
 
@@ -29,7 +30,7 @@ report_failing(const struct worker *w)
 
 	if (w->outcomes.health.state == HEALTH_FAILING)
 		return "the health check fails";
-	if (w->outcomes.target.stalled)
+	if (downstream_is_unavailable(&w->outcomes.downstream))
 		return "the target of --forward takes no messages";
 	QUEUES_FOREACH(q, w)
 		if (q->stall.text != NULL)
@@ -67,9 +68,9 @@ report_jobs(const struct worker *w, int64_t now)
 	    w->counters.started, plural((uint64_t)w->counters.started), (double)(now - limits_started_at()) / 1000,
 	    w->counters.succeeded, w->admission.paused ? "; paused" : "",
 	    w->outcomes.breaker.open ? "; one at a time after repeated failures" : "");
-	if (w->outcomes.target.config.queue != NULL)
+	if (pipeline_forwards())
 		tool_warn("%zu forwarding to queue '%s'", schedule_count(&w->schedule, TASK_FORWARDING),
-		    w->outcomes.target.config.queue);
+		    downstream_queue(&w->outcomes.downstream));
 	QUEUES_FOREACH(q, w)
 		if (q->stall.text != NULL)
 			tool_warn("stalled: %s", q->stall.text);

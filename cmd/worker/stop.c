@@ -115,7 +115,7 @@ stop_run(struct worker *w, int64_t now)
 		return;
 	if (w->admission.state != ADMISSION_OPEN)
 		link_check_stop(&w->link, w->mq);
-	if (w->outcomes.target.stalled)
+	if (downstream_is_unavailable(&w->outcomes.downstream))
 		forward_abandon(&w->outcomes);
 	held_stop(&w->outcomes, now >= pending_until(w), now);
 	QUEUES_FOREACH(q, w)	/* sends new copies now, as no event would wake the loop for them */
@@ -155,7 +155,7 @@ enter_stage(struct worker *w, enum shutdown_stage previous, enum shutdown_step s
 		if (!w->link.up)
 			snprintf(w->trouble, sizeof w->trouble, "%s", rmq_trouble(w->mq));
 		else if (!pipeline_is_ready(w))
-			strlcpy(w->trouble, downstream_trouble(&w->outcomes.target), sizeof w->trouble);
+			strlcpy(w->trouble, downstream_trouble(&w->outcomes.downstream), sizeof w->trouble);
 		unsettled_shutdown(w->unsettled);
 	} else if (stage == STAGE_TERMINATING) {
 		if (schedule_at_work(&w->schedule) > 0 || schedule_count(&w->schedule, TASK_FORWARDING) == 0)
@@ -167,7 +167,7 @@ enter_stage(struct worker *w, enum shutdown_stage previous, enum shutdown_step s
 	} else if (stage == STAGE_RELEASING) {
 		queues_leave(w);
 		outbox_close(w->outcomes.replies);
-		downstream_close(&w->outcomes.target);
+		downstream_close(&w->outcomes.downstream);
 	} else if (stage == STAGE_CLOSING) {
 		unsettled_close(w->unsettled);
 		rmq_close(w->mq);
@@ -182,7 +182,7 @@ is_flushed(const struct worker *w)
 {
 	const struct outcomes *o = &w->outcomes;
 
-	if (outbox_session(o->replies) != NULL || outbox_session(o->target.outbox) != NULL)
+	if (outbox_session(o->replies) != NULL || downstream_session(&o->downstream) != NULL)
 		return false;
 	return queues_gone(w) && !results_pending(w);
 }

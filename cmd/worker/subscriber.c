@@ -125,7 +125,7 @@ count_unstarted(const struct worker *w, struct admission_facts *f)
 static int64_t
 refill_time(const struct worker *w)
 {
-	return rmq_answer_time(w->mq) + w->outcomes.target.confirm_ms;
+	return rmq_answer_time(w->mq) + downstream_confirm_ms(&w->outcomes.downstream);
 }
 
 static bool

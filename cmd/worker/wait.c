@@ -57,7 +57,7 @@ next_deadline(const struct worker *w)
 	const int64_t all[] = { w->subscriber_at, dispatch_deadline(w), stop_deadline(w), until_deadline(w),
 	    backlog_deadline(w), stall_deadline(w), unsettled_deadline(w->unsettled), queues_deadline(w), fleet_time(w),
 	    check_deadline(w), joblog_deadline(&w->outcomes.log), notify_time(), progress_time(),
-	    downstream_deadline(&w->outcomes.target) };
+	    downstream_deadline(&w->outcomes.downstream) };
 	int64_t when = -1;
 
 	for (size_t i = 0; i < sizeof all / sizeof *all; i++)
@@ -72,8 +72,8 @@ wait_for_more(struct worker *w)
 
 	*session++ = w->session_ended ? NULL : w->mq;
 	*session++ = outbox_session(w->outcomes.replies);
-	if (outbox_session(w->outcomes.target.outbox) != NULL)
-		*session++ = outbox_session(w->outcomes.target.outbox);
+	if (downstream_session(&w->outcomes.downstream) != NULL)
+		*session++ = downstream_session(&w->outcomes.downstream);
 	*session++ = unsettled_session(w->unsettled);
 	session = queues_sessions(w, session);
 	if (w->fleet.mq != NULL)

@@ -81,7 +81,7 @@ struct worker {
 
 /*
  * Runs the worker, and returns its exit status.  The caller must have set the members from `config' to `replies_to',
- * the limits in `counters', `admission', the shutdown's grace period, and the configuration of the target.
+ * the limits in `counters', `admission', the shutdown's grace period, and what pipeline_configure() sets.
  */
 int	worker_run(struct worker *w);
 

@@ -12,7 +12,7 @@ setup() { setup_case; next=$queue.next; }
 teardown() { teardown_case; }
 
 echoing=(sh -c 'body=$(cat); echo "$body" >>log; printf %s "$body"')
-stalled='starting no job until it takes messages'
+unavailable='starting no job until it takes messages'
 
 stage() { worker -q "$queue" --until-empty -W 60 --forward "$next" "$@"; } # OPTION... -- COMMAND...
 spawn_stage() { spawn w worker -q "$queue" --forward "$next" "$@" -- "${echoing[@]}"; }
@@ -90,7 +90,7 @@ fill_target() {
 	fill_target
 	work-publish -q "$queue" --message-id job-a a
 	spawn_stage -p 5 --attempts 1 --once recorded --max-jobs 3
-	await_log "cannot forward to queue '$next': it rejects messages, and may be full; $stalled" w.err
+	await_log "cannot forward to queue '$next': it rejects messages, and may be full; $unavailable" w.err
 	put b c
 	kill -USR2 "$w_pid"
 	await_log "failing: the target of --forward takes no messages; last error: it rejects" w.err
@@ -106,11 +106,11 @@ fill_target() {
 }
 
 # bats test_tags=slow
-@test "in a stall, another worker gets the prefetched messages, and a stop does not wait for --grace" {
+@test "while the target is unavailable, another worker gets the prefetched messages, and a stop does not wait for --grace" {
 	fill_target
 	put a
 	spawn w worker -q "$queue" --forward-lines "$next" -p 3 --grace 1h -- sh -c 'echo ran >>log; seq 20000'
-	await_log "$stalled" w.err
+	await_log "$unavailable" w.err
 	put b c
 	await_depth 10 0 "$queue"
 	run -0 worker -q "$queue" -c 2 -W 60 -- cat
@@ -122,7 +122,7 @@ fill_target() {
 }
 
 # bats test_tags=slow
-@test "a stall ends the worker with 75 once the next stage has exited" {
+@test "an unavailable target ends the worker with 75 once the next stage has exited" {
 	fill_target
 	put a
 	run -75 bash -c 'set -o pipefail; worker -q "$1" --forward "$2" -- cat | true' - "$queue" "$next"
@@ -131,12 +131,12 @@ fill_target() {
 }
 
 # bats test_tags=slow
-@test "a confirm that never comes is a stall too, in which a time limit gives 75" {
+@test "a confirm that never comes makes the target unavailable too, and a time limit then gives 75" {
 	put a
 	spawn_proxy --silence 60.80
 	# shellcheck disable=SC2154 # set by spawn_proxy
 	run -75 worker -u "$through$vhost" -q "$queue" --forward "$next" -W 4 --grace 1h -- cat
-	[[ $output == *"cannot forward to queue '$next': the broker does not answer; $stalled"* ]]
+	[[ $output == *"cannot forward to queue '$next': the broker does not answer; $unavailable"* ]]
 	await_depth 10 1 "$queue"
 }
 
@@ -147,7 +147,7 @@ fill_target() {
 	await 10 holds 1 "$next"
 	drop "$next"
 	put b
-	await_log "cannot forward to queue '$next': it does not exist, or its node is down; $stalled" w.err
+	await_log "cannot forward to queue '$next': it does not exist, or its node is down; $unavailable" w.err
 	run -1 depth "$next"
 	declare_queue "$next" '{"x-max-length": 9}'
 	expect_status 0 w
@@ -201,7 +201,7 @@ fill_target() {
 	restrict '' '' '.*'
 	"$broker" ctl close_all_connections -p "$VHOST" test
 	put c
-	await_log "cannot forward to queue '$next': cannot publish: .*; $stalled" w.err
+	await_log "cannot forward to queue '$next': cannot publish: .*; $unavailable" w.err
 	restrict '' '.*' '.*'
 	expect_status 0 w
 	[ "$(bodies)" = 'a b c' ]
@@ -215,7 +215,7 @@ fill_target() {
 	export guest_url=$url # for teardown
 	"$broker" ctl set_user_limits "rmq-test-$queue" '{"max-connections": 1}'
 	spawn_stage -u "$url" -c 1
-	await_log "cannot forward to queue '$next': .*limit.*; $stalled" w.err
+	await_log "cannot forward to queue '$next': .*limit.*; $unavailable" w.err
 	[ "$(depth "$queue")" -eq 1 ]
 	"$broker" ctl clear_user_limits "rmq-test-$queue" all
 	expect_status 0 w

@@ -106,9 +106,9 @@ static bool
 is_oversupplied(const struct admission *a, const struct admission_facts *f)
 {
 	bool shares_queue = a->automatic && !admission_suspended(a) && a->config.queues == 1 && f->replaceable;
-	bool stalled = is_full(a, f) && (f->now >= long_at(a) || a->state == ADMISSION_YIELDING);
+	bool all_long = is_full(a, f) && (f->now >= long_at(a) || a->state == ADMISSION_YIELDING);
 
-	return shares_queue && stalled && (f->unstarted + f->counted > 0 || !f->saturated);
+	return shares_queue && all_long && (f->unstarted + f->counted > 0 || !f->saturated);
 }
 
 /* Returns whether other consumers wait for messages.  With several slots and a backlog, none is taken to be waiting. */

@@ -7,9 +7,10 @@
 #include "loop/loop.h"
 #include "message/declare.h"
 #include "tool/tool.h"
+#include "worker/job/parts.h"
 #include "worker/outcome/downstream.h"
 
-enum { PAUSE_MS = 1000, STALL_MS = 5000 };
+enum { PAUSE_MS = 1000, UNAVAILABLE_MS = 5000 };
 enum { MAX_CONFIRM_MS = 100 };	/* a longer wait comes from a full queue or an outage rather than from a disk */
 
 /* The queue belongs to the next stage, so it gets none of the arguments that are meant for this worker's own. */
@@ -17,11 +18,17 @@ static void
 connect_and_declare(struct downstream *d)
 {
 	rmq_declare_queue(outbox_connect(d->outbox), &(struct rmq_queue){
-	    .name = d->config.queue,
-	    .declare = declare_how(d->config.queue, RMQ_MAKE_OR_FIND),
+	    .name = d->queue,
+	    .declare = declare_how(d->queue, RMQ_MAKE_OR_FIND),
 	    .denied_will_do = true,
 	    .tell_made = true,
 	    .accept = DECLARE_ACCEPT });
+}
+
+void
+downstream_init(struct downstream *d, const char *queue)
+{
+	*d = (struct downstream){ .queue = queue };
 }
 
 void
@@ -29,7 +36,7 @@ downstream_open(struct downstream *d, const struct rmq_config *config)
 {
 	struct rmq_config patient = *config;
 
-	if (d->config.queue == NULL || d->closed)
+	if (d->queue == NULL || d->closed)
 		return;
 	patient.nack_limit = -1;
 	patient.max_nack_pause = PAUSE_MS;
@@ -92,6 +99,57 @@ downstream_ready(struct downstream *d, int64_t now)
 	return outbox_ready(d->outbox) && !outbox_nacked(d->outbox);
 }
 
+bool
+downstream_submit(struct downstream *d, const struct rmq_properties *properties, struct part *part, struct rmq_error *e)
+{
+	const struct rmq_message message = { .exchange = rmq_bytes(""), .routing_key = rmq_bytes(d->queue),
+	    .properties = properties, .body = part->body, .mandatory = true };
+
+	return outbox_submit(d->outbox, &message, &part->outgoing, part, e);
+}
+
+const char *
+downstream_queue(const struct downstream *d)
+{
+	return d->queue;
+}
+
+struct rmq *
+downstream_session(const struct downstream *d)
+{
+	return outbox_session(d->outbox);
+}
+
+int64_t
+downstream_confirm_ms(const struct downstream *d)
+{
+	return d->confirm_ms;
+}
+
+bool
+downstream_is_declared(const struct downstream *d)
+{
+	return d->declared;
+}
+
+bool
+downstream_is_unavailable(const struct downstream *d)
+{
+	return d->unavailable;
+}
+
+bool
+downstream_is_refused(const struct downstream *d)
+{
+	return d->refused;
+}
+
+bool
+downstream_is_closed(const struct downstream *d)
+{
+	return d->closed;
+}
+
 const char *
 downstream_trouble(const struct downstream *d)
 {
@@ -109,7 +167,7 @@ downstream_trouble(const struct downstream *d)
 bool
 downstream_is_congested(const struct downstream *d)
 {
-	return d->backlog || d->stalled || *downstream_trouble(d) != '\0';
+	return d->backlog || d->unavailable || *downstream_trouble(d) != '\0';
 }
 
 /* On a slow link, a large message makes progress long before its confirm. */
@@ -118,23 +176,23 @@ is_overdue(struct downstream *d, int64_t now)
 {
 	const struct rmq *mq = outbox_session(d->outbox);
 
-	if (d->waiting_since == 0 || now < d->waiting_since + STALL_MS)
+	if (d->waiting_since == 0 || now < d->waiting_since + UNAVAILABLE_MS)
 		return false;
 	if (mq != NULL && *downstream_trouble(d) == '\0')
 		d->waiting_since = MAX(d->waiting_since, rmq_progress(mq).uploaded_at);
-	return now >= d->waiting_since + STALL_MS;
+	return now >= d->waiting_since + UNAVAILABLE_MS;
 }
 
 static void
-report_stall(const struct downstream *d)
+report_availability(const struct downstream *d)
 {
 	const char *trouble = downstream_trouble(d);
 
-	if (d->stalled)
-		tool_warn("cannot forward to queue '%s': %s; starting no job until it takes messages", d->config.queue,
+	if (d->unavailable)
+		tool_warn("cannot forward to queue '%s': %s; starting no job until it takes messages", d->queue,
 		    *trouble != '\0' ? trouble : "the broker does not answer");
 	else
-		tool_warn("forwarding to queue '%s' has resumed", d->config.queue);
+		tool_warn("forwarding to queue '%s' has resumed", d->queue);
 }
 
 void
@@ -149,13 +207,13 @@ downstream_watch(struct downstream *d, bool awaited, bool backlog, int64_t now)
 		d->waiting_since = 0;
 	else if (d->waiting_since == 0)
 		d->waiting_since = now;
-	if (is_overdue(d, now) != d->stalled) {
-		d->stalled = !d->stalled;
-		report_stall(d);
+	if (is_overdue(d, now) != d->unavailable) {
+		d->unavailable = !d->unavailable;
+		report_availability(d);
 	}
 }
 
-/* During a stall, the worker also looks periodically whether the next stage has died. */
+/* While the queue is unavailable, the worker also looks periodically whether the next stage has died. */
 int64_t
 downstream_deadline(const struct downstream *d)
 {
@@ -163,6 +221,6 @@ downstream_deadline(const struct downstream *d)
 
 	if (d->closed || d->waiting_since == 0)
 		return -1;
-	when = d->stalled ? rmq_now() + PAUSE_MS : d->waiting_since + STALL_MS;
+	when = d->unavailable ? rmq_now() + PAUSE_MS : d->waiting_since + UNAVAILABLE_MS;
 	return d->resume_at != 0 ? loop_earlier(when, d->resume_at) : when;
 }

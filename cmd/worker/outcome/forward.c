@@ -81,7 +81,7 @@ forward_begin(struct outcomes *o, struct task *t)
 			warn_of_dropped_output(t);
 		return false;
 	}
-	if (!has_output && !o->target.config.by_line)
+	if (!has_output && !o->forward.by_line)
 		HINT_ONCE("%s: no output; such jobs are acknowledged, and forward nothing", task_called(t));
 	if (has_output)
 		schedule_move(o->schedule, t, TASK_FORWARDING);
@@ -109,9 +109,9 @@ succeed_if_confirmed(struct outcomes *o, struct task *t)
 }
 
 static void
-on_target_refused(struct outcomes *o, const struct rmq_error *error)
+on_downstream_refused(struct outcomes *o, const struct rmq_error *error)
 {
-	tool_warn("cannot forward to queue '%s': %s", o->target.config.queue, error->text);
+	tool_warn("cannot forward to queue '%s': %s", downstream_queue(&o->downstream), error->text);
 	shutdown_request(o->shutdown, SHUTDOWN_ERROR, status_of(error->status));
 	forward_abandon(o);
 }
@@ -138,19 +138,19 @@ forward_collect(struct outcomes *o, int64_t now)
 {
 	struct outbox_event e;
 
-	while (downstream_next(&o->target, &e, now))
+	while (downstream_next(&o->downstream, &e, now))
 		if (e.owner != NULL)
 			on_outcome(o, &e, now);
-		else if (e.type == OUTBOX_FAILED && o->target.refused)
-			on_target_refused(o, e.error);
+		else if (e.type == OUTBOX_FAILED && downstream_is_refused(&o->downstream))
+			on_downstream_refused(o, e.error);
 }
 
 /*
- * An output stays in its file until the target has room for it.  The file is closed then, or the jobs that await their
- * confirms could use up the descriptors.
+ * An output stays in its file until it can be sent.  The file is closed then, or the jobs that await their confirms
+ * could use up the descriptors.
  */
 static bool
-load_output(const struct downstream *target, struct task *t, struct rmq_error *e)
+load_output(const struct forward_mode *mode, struct task *t, struct rmq_error *e)
 {
 	struct task_output *output = &t->output;
 
@@ -163,7 +163,7 @@ load_output(const struct downstream *target, struct task *t, struct rmq_error *e
 			return false;
 		task_close_output_file(t);
 	}
-	output->parts = parts_new(t, &output->text, target->config.by_line);
+	output->parts = parts_new(t, &output->text, mode->by_line);
 	return true;
 }
 
@@ -180,42 +180,38 @@ has_part_to_send(const struct task *t)
 	return parts_unsent(parts);
 }
 
-/* Submits as many parts as the target takes.  Returns false if one can never be sent. */
+/* Submits as many parts as the downstream queue takes.  Returns false if one can never be sent. */
 static bool
 submit_parts(struct outcomes *o, struct task *t, int64_t now, struct rmq_error *e)
 {
-	struct downstream *target = &o->target;
 	struct rmq_properties input = { 0 }, properties;
-	struct rmq_message message = { .exchange = rmq_bytes(""), .routing_key = rmq_bytes(target->config.queue),
-	    .properties = &properties, .mandatory = true };
 	struct rmq_table *headers;
 	bool submitted = true;
 
-	if (target->config.inherits && !rmq_decode_properties(o->mq, &t->delivery, &input, e))
+	if (o->forward.inherits && !rmq_decode_properties(o->mq, &t->delivery, &input, e))
 		return false;
 	if ((headers = derive_properties(&input, &properties)) == NULL)
 		return rmq_fail(e, RMQ_SYSTEM, 0, "out of memory");
-	while (submitted && has_part_to_send(t) && downstream_ready(target, now)) {
+	while (submitted && has_part_to_send(t) && downstream_ready(&o->downstream, now)) {
 		struct part *part = parts_take(t->output.parts);
 		char id[UUID_TEXT];
 
 		properties.message_id = derive_id(input.message_id, t->copies->queue, part, id);
-		message.body = part->body;
-		submitted = outbox_submit(target->outbox, &message, &part->outgoing, part, e);
+		submitted = downstream_submit(&o->downstream, &properties, part, e);
 	}
 	rmq_table_free(headers);
 	return submitted;
 }
 
-/* Returns false if the target has no room for the task's next part. */
+/* Returns false if the downstream queue has no room for the task's next part. */
 static bool
 send_output(struct outcomes *o, struct task *t, int64_t now)
 {
 	struct rmq_error error = { 0 };
 
-	if (!downstream_ready(&o->target, now))
+	if (!downstream_ready(&o->downstream, now))
 		return false;
-	if (!load_output(&o->target, t, &error) || !submit_parts(o, t, now, &error))
+	if (!load_output(&o->forward, t, &error) || !submit_parts(o, t, now, &error))
 		on_error(o, t, &error);
 	else if (has_part_to_send(t))
 		return false;
@@ -230,19 +226,19 @@ forward_send(struct outcomes *o, int64_t now)
 	struct task *t, *following;
 	bool has_room = true;
 
-	if (o->target.closed)
+	if (downstream_is_closed(&o->downstream))
 		forward_abandon(o);
 	SCHEDULE_FOREACH_IN_SAFE(t, o->schedule, TASK_FORWARDING, following)
 		if (has_part_to_send(t) && !(has_room = send_output(o, t, now)))
 			break;
 	outcome_sync_once(o);
-	downstream_watch(&o->target, count_unconfirmed(o) > 0, !has_room, now);
+	downstream_watch(&o->downstream, count_unconfirmed(o) > 0, !has_room, now);
 }
 
 bool
 forward_holds_jobs(const struct outcomes *o)
 {
-	return count_unconfirmed(o) > 0 && downstream_is_congested(&o->target);
+	return count_unconfirmed(o) > 0 && downstream_is_congested(&o->downstream);
 }
 
 /* The status of a refusal says more than 75, and nothing has been forwarded then. */
@@ -252,12 +248,12 @@ forward_abandon(struct outcomes *o)
 	size_t n = count_unconfirmed(o);
 	struct task *t;
 
-	if (n > 0 && !o->target.refused) {
+	if (n > 0 && !downstream_is_refused(&o->downstream)) {
 		tool_warn("queue '%s' has not confirmed the output of %zu job%s, which will run again",
-		    o->target.config.queue, n, plural(n));
+		    downstream_queue(&o->downstream), n, plural(n));
 		shutdown_request(o->shutdown, SHUTDOWN_IN_DOUBT, 0);
 	}
-	downstream_close(&o->target);
+	downstream_close(&o->downstream);
 	while ((t = schedule_first(o->schedule, TASK_FORWARDING)) != NULL)
 		outcome_dispose(o, t, FATE_REQUEUE);
 }

@@ -31,7 +31,7 @@ void	forward_refuse(struct outcomes *o, struct task *t, const char *cause);
 void	forward_collect(struct outcomes *o, int64_t now);	/* call in each loop iteration, before jobs start */
 void	forward_send(struct outcomes *o, int64_t now);		/* call in each loop iteration, after jobs have ended */
 bool	forward_holds_jobs(const struct outcomes *o);		/* true while no job may start */
-/* For a stopping worker: closes the target, and requeues the tasks whose output is unconfirmed, with status 75. */
+/* For a stopping worker: closes the connection, and requeues the tasks with unconfirmed output, with status 75. */
 void	forward_abandon(struct outcomes *o);
 
 #endif

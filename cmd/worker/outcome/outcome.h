@@ -29,6 +29,11 @@
 #include "worker/runner/runner.h"
 #include "worker/schedule/schedule.h"
 
+struct forward_mode {
+	bool	by_line;	/* --forward-lines */
+	bool	inherits;	/* false with --batch, whose output belongs to no single input */
+};
+
 struct outcomes {
 	/* These pointers are borrowed from struct worker. */
 	struct rmq	*mq;
@@ -49,7 +54,8 @@ struct outcomes {
 	struct unanswered unanswered;
 	struct joblog	 log;
 	struct outbox	*replies;
-	struct downstream target;	/* of --forward or --forward-lines */
+	struct forward_mode forward;
+	struct downstream downstream;
 	/*
 	 * With --retry-type=native, how many more messages may be dead-lettered unrun, for their delivery count alone.
 	 */
