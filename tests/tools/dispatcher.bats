@@ -64,7 +64,7 @@ install_copy() {
 		            follow          shipping a log file
 		            workers         a guide to jobs, retries, outages and order
 		            failures        the rules for failed jobs, and their exceptions
-		            scheduling      order, batches, prefetch and duplicates of jobs
+		            scheduling      order, batches, prefetch, duplicates, ending a run
 		            pipelines       passing each job's output to the next stage
 		            resident        long-lived job handlers
 		            results         many requests, and many replies

@@ -57,7 +57,7 @@ static const struct topic {
 	{ "follow", NULL, "shipping a log file" },
 	{ "workers", NULL, "a guide to jobs, retries, outages and order" },
 	{ "failures", NULL, "the rules for failed jobs, and their exceptions" },
-	{ "scheduling", NULL, "order, batches, prefetch and duplicates of jobs" },
+	{ "scheduling", NULL, "order, batches, prefetch, duplicates, ending a run" },
 	{ "pipelines", NULL, "passing each job's output to the next stage" },
 	{ "resident", NULL, "long-lived job handlers" },
 	{ "results", NULL, "many requests, and many replies" },
