@@ -13,6 +13,7 @@ if(MANPAGES)
 endif()
 
 file(GLOB pages RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS docs/*.md docs/reference/*.md)
+list(REMOVE_ITEM pages docs/README.md)  # the list of pages is no help topic
 foreach(page IN LISTS pages ITEMS LICENSE)
   bundle(f ${CMAKE_INSTALL_DOCDIR}/${page} ${PROJECT_SOURCE_DIR}/${page})
 endforeach()

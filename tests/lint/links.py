@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Every relative link and anchor in the Markdown files resolves, and README.md leads to every page.
+"""Every relative link and anchor in the Markdown files resolves, and docs/README.md lists every page of docs/.
 
 The paths that HACKING.md and docs/internals/ name exist too. Runs in the top of the checkout.
 """
@@ -30,9 +30,12 @@ def problems():
                 yield f"{page}: no heading {name}#{anchor}"
             elif target.suffix == ".md" and target not in pages:
                 pages.append(target)
-    for page in Path("docs").resolve().rglob("*.md"):
-        if page not in pages:
-            yield f"{page}: no link leads here"
+    index = Path("docs/README.md").resolve()
+    if index not in pages:
+        yield f"{index}: no link leads here"
+    for page in sorted(index.parent.rglob("*.md")):
+        if page != index and f"]({page.relative_to(index.parent)}) |" not in prose(index):
+            yield f"{page}: docs/README.md does not list it"
     for page in [Path("HACKING.md"), *Path("docs/internals").glob("*.md")]:
         for name in re.findall(r"`(\w+/[\w./-]+)`", prose(page)):
             if not any(Path(top, name).exists() for top in (".", "cmd", "cmd/common")):

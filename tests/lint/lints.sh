@@ -32,6 +32,12 @@ sh "$here/quotes.sh" "$tmp" || bad=1
 echo "If \`it is empty\`, send." >"$tmp/docs/troubleshooting.md"
 finds quotes.sh "no program prints 'it is empty'" "$tmp"
 
+echo '[Manual](docs/README.md), [Help](docs/troubleshooting.md)' >"$tmp/README.md"
+touch "$tmp/HACKING.md" "$tmp/docs/README.md"
+finds links.sh 'troubleshooting.md: docs/README.md does not list it' "$tmp"
+echo '| [Help](troubleshooting.md) | symptoms |' >"$tmp/docs/README.md"
+sh "$here/links.sh" "$tmp" || bad=1
+
 printf 'add_room(%s)\n' 'lib base' 'cmd common/tool' 'cmd worker tool' >"$tmp/CMakeLists.txt"
 plant cmd/common/tool/good.c '#include "tool/tool.h"'
 sh "$here/rooms.sh" "$tmp" || bad=1

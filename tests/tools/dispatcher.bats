@@ -80,6 +80,7 @@ install_copy() {
 	chmod +x fake/man
 	for file in "$tests"/../docs/*.md; do
 		topic=$(basename "$file" .md)
+		[ "$topic" != README ] || continue
 		rmq help | grep -q "^.\{12\}$topic "
 		rmq help --help=complete | grep -q "^$topic"$'\t'
 		grep -q "Generated from docs/$topic.md" "$(PATH=$PWD/fake:$PATH rmq help "$topic")"
@@ -216,9 +217,11 @@ install_copy() {
 	text() { grep -v -e '^<!--' -e '^$' "$@"; }
 	install_copy
 	for file in "$tests"/../docs/{,reference/}*.md; do
+		[[ $file != */README.md ]] || continue
 		./link help "$(basename "$file" .md)" | grep . | diff <(text "$file") -
 	done
 	[[ $(./link help emit_log_topic) == '# emit-log'* && $(./link help cookbook) == "$(./link help recipes)" ]]
+	run -64 ./link help README
 	touch 'my tools/share/man/man7/rmq-tools.7'
 	[[ $(env PATH="$PWD" ./link help rmq-tools) == '# Conventions'* ]]
 	run -74 bash -c './link help rmq >/dev/full'
