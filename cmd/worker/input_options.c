@@ -5,8 +5,8 @@
 #include "tool/cmdline.h"
 #include "tool/tool.h"
 #include "worker/input_options.h"
+#include "worker/output_options.h"
 #include "worker/parameters.h"
-#include "worker/results.h"
 #include "worker/turns.h"
 
 struct work_input_options work_input_options;

@@ -10,7 +10,7 @@
 
 #include "tool/tool.h"
 #include "worker/log.h"
-#include "worker/results.h"
+#include "worker/output_options.h"
 
 void
 log_open(struct worker *w)

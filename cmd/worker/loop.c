@@ -14,14 +14,15 @@
 #include "worker/backlog.h"
 #include "worker/check.h"
 #include "worker/dispatch.h"
+#include "worker/input_options.h"
 #include "worker/log.h"
 #include "worker/notify.h"
 #include "worker/outcome/forward.h"
 #include "worker/outcome/reply.h"
 #include "worker/outcome/transfer.h"
+#include "worker/output_options.h"
 #include "worker/pipeline.h"
 #include "worker/report.h"
-#include "worker/results.h"
 #include "worker/run.h"
 #include "worker/startup.h"
 #include "worker/stop.h"
@@ -117,7 +118,7 @@ on_ready(struct worker *w, const struct rmq_event *e)
 	if (first) {
 		downstream_open(&w->outcomes.downstream, w->config);
 		report_start(w);
-		results_chat(w, " [*] Waiting for messages. To exit press CTRL+C\n");
+		printer_chat(&w->outputs.printer, " [*] Waiting for messages. To exit press CTRL+C\n");
 	}
 	empty_found(&w->empty);
 	if ((w->was_subscribed |= rmq_consuming(w->mq)))
@@ -248,6 +249,18 @@ take_turn(struct worker *w)
 }
 
 static void
+open_outputs(struct worker *w)
+{
+	const struct work_output_options *o = &work_output_options;
+
+	if (w->command == NULL)
+		output_options_refuse();
+	outputs_open(&w->outputs, &(struct outputs_config){ .tags = o->tag != NULL, .collect = o->collect,
+	    .tagstring = o->tagstring, .placeholder = work_input_options.placeholder, .chats = w->chats,
+	    .resident = w->resident, .ends_by_itself = stop_is_planned(w), .shutdown = &w->shutdown });
+}
+
+static void
 open_outcomes(struct worker *w)
 {
 	struct outcomes *o = &w->outcomes;
@@ -284,7 +297,7 @@ open_worker(struct worker *w)
 		tool_fail(EX_OSERR, "cannot take messages: out of memory");
 	queues_warn_if_no_command(w);
 	progress_start(report_shows_progress(w));
-	results_begin(w);
+	open_outputs(w);
 	log_open(w);
 	once_open(&w->outcomes.once, turns_options.once);
 	rate_start(&w->rate, turns_options.rate);
@@ -311,8 +324,7 @@ close_worker(struct worker *w)
 	rmq_free(w->mq);
 	queues_close(w);
 	free(w->sessions);
-	pipes_free(&w->pipes);
-	results_end(w);
+	outputs_close(&w->outputs);
 	log_close(w);
 	once_close(&w->outcomes.once);
 	free(w->outcomes.finished.memory);

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 /* --tag, --tagstring, --collect, the job log, --forward, and the properties of published outputs. */
 #include "message/name.h"
+#include "tool/tool.h"
 #include "worker/outcome/content.h"
+#include "worker/output_options.h"
 #include "worker/pipeline.h"
-#include "worker/results.h"
 
 struct work_output_options work_output_options;
 
@@ -40,3 +41,14 @@ const struct opt opt_work_output[] = {
 	    "with --reply or --forward: add a header; a string, or NAME:TYPE=VALUE", .many = true },
 	{ 0 }
 };
+
+void
+output_options_refuse(void)
+{
+	const struct work_output_options *o = &work_output_options;
+
+	if (o->tag != NULL)
+		tool_usage("--%s needs a command", o->tag);
+	if (o->collect || o->joblog != NULL)
+		tool_usage("--%s needs a command", o->collect ? "collect" : "joblog");
+}

@@ -5,8 +5,8 @@
 
 #include "tool/tool.h"
 #include "worker/outcome/forward.h"
+#include "worker/output_options.h"
 #include "worker/pipeline.h"
-#include "worker/results.h"
 #include "worker/turns.h"
 
 struct pipeline_options pipeline_options;
@@ -77,7 +77,7 @@ handle_unavailable(struct worker *w)
 
 	if (*downstream_trouble(d) != '\0')
 		outcome_note_error(&w->outcomes, downstream_trouble(d), rmq_bytes(""));
-	if (!shutdown_requested(&w->shutdown) && results_has_no_reader(STDOUT_FILENO)) {
+	if (!shutdown_requested(&w->shutdown) && inherited_has_no_reader(STDOUT_FILENO)) {
 		tool_warn("stopping, because the next stage has exited, and queue '%s' takes no messages",
 		    downstream_queue(d));
 		shutdown_request(&w->shutdown, SHUTDOWN_ERROR, EX_TEMPFAIL);

@@ -17,9 +17,10 @@
 #include "worker/backlog.h"
 #include "worker/notify.h"
 #include "worker/outcome/reply.h"
+#include "worker/output_options.h"
 #include "worker/pipeline.h"
 #include "worker/report.h"
-#include "worker/results.h"
+#include "worker/stop.h"
 
 enum { FAILING_RUNS = 10 };
 
@@ -106,11 +107,9 @@ report_start(const struct worker *w)
 bool
 report_shows_progress(const struct worker *w)
 {
-	bool has_end = w->counters.max_taken >= 0 || w->counters.max_started > 0 || w->finish.mode != FINISH_NEVER ||
-	    limit_options.timeout >= 0 || limit_options.idle_timeout >= 0;
 	bool passes_through = work_output_options.tag || work_output_options.collect;
 
-	return progress_beside_output() || (has_end && passes_through && isatty(STDOUT_FILENO));
+	return progress_beside_output() || (stop_is_planned(w) && passes_through && isatty(STDOUT_FILENO));
 }
 
 /* With --until-done, a job that will be retried is left, and has not failed yet. */

@@ -20,8 +20,8 @@
 #include "worker/outcome/attempt.h"
 #include "worker/outcome/failure.h"
 #include "worker/outcome/reply.h"
+#include "worker/output_options.h"
 #include "worker/parameters.h"
-#include "worker/results.h"
 #include "worker/run.h"
 #include "worker/turns.h"
 
@@ -39,7 +39,7 @@ run_open(struct worker *w)
 		.jobs = w->jobs,
 		.timeout_ms = policy_options.job_timeout,
 		.kill_after_ms = policy_options.kill_after,
-		.chat = w->chats ? &w->out : NULL,
+		.chat = w->chats ? &w->outputs.printer.out : NULL,
 		.describe = describe,
 		.environment = { .queue = w->nqueues == 1 ? w->queues[0].name : NULL, .connection = w->connection,
 		    .broker = w->broker },
@@ -47,8 +47,8 @@ run_open(struct worker *w)
 		.recycle = work_input_options.recycle,
 		.send_ahead = turns_options.rate == 0,	/* a backlog would be worked off faster than the rate */
 		.suspended = policy_options.health_check != NULL,
-		.pipes = &w->pipes,
-		.errors = &w->err,
+		.pipes = &w->outputs.printer.pipes,
+		.errors = &w->outputs.printer.err,
 	};
 
 	if (turns_options.batch > 0)
@@ -150,10 +150,7 @@ known(struct worker *w, struct task *t, const struct rmq_delivery *d)
 static void
 forget_last_attempt(struct task *t)
 {
-	if (t->errors != NULL)
-		pipe_release(t->errors);
-	t->errors = NULL;
-	task_release_output(t);
+	job_output_release(&t->output);
 	t->again = t->split = false;
 	t->result = (struct result){ .kind = RESULT_NONE };
 }
@@ -163,6 +160,40 @@ stop_for_error(struct worker *w, int error)
 {
 	tool_warn("cannot run %s: %s", w->command[0], strerror(error));
 	shutdown_request(&w->shutdown, SHUTDOWN_ERROR, EX_OSERR);
+}
+
+/* The request of a batch has no message, so the properties of the first one are decoded into `properties'. */
+static struct tag_source
+find_tag_source(const struct worker *w, const struct task *t, const struct environ_source *message,
+    struct rmq_properties *properties)
+{
+	const char *argument = t->argument != NULL ? t->argument->text : t->label;
+	struct tag_source source = { { message->delivery, message->properties, t->queue->name, argument }, t->label };
+	struct rmq_error error;
+
+	if (message->delivery == NULL) {
+		source.message.delivery = &t->delivery;
+		if (rmq_decode_properties(w->mq, &t->delivery, properties, &error))
+			source.message.properties = properties;
+	}
+	for (const struct task *member = t->joined; member != NULL; member = member->joined)
+		source.others++;
+	return source;
+}
+
+/* Sets the request's standard output and error.  False: see errno. */
+static bool
+start_output(struct worker *w, struct task *t, struct runner_request *request)
+{
+	struct outputs_request wanted = { .owner = t, .replies = t->reply != NULL, .forwards = t->forwards,
+	    .keeps_errors = t->queue->copies.state == COPIES_ON };
+	struct rmq_properties properties;
+
+	if (w->command == NULL || w->resident)
+		return true;
+	if (work_output_options.tag != NULL)
+		wanted.tag = find_tag_source(w, t, &request->message, &properties);
+	return outputs_start(&w->outputs, &t->output, &wanted, &request->output, &request->errors);
 }
 
 /* Completes a request that has only its message and input, and starts the job. */
@@ -178,7 +209,7 @@ launch(struct worker *w, struct task *t, struct runner_request request)
 	request.wants_reply = t->reply != NULL;
 	request.publishes_output = task_publishes_output(t);
 	forget_last_attempt(t);
-	if (log_begin(t, &request) && results_open(w, t, &request)) {
+	if (log_begin(t, &request) && start_output(w, t, &request)) {
 		error = runner_start(w->runner, &request);
 	} else {
 		error = errno;
@@ -189,6 +220,7 @@ launch(struct worker *w, struct task *t, struct runner_request request)
 	if (request.output != -1)
 		close(request.output);
 	if (error != 0) {
+		job_output_close_file(&t->output);
 		attempt_not_started(&w->outcomes, t, w->command != NULL ? w->command[0] : "", error);
 		return;
 	}

@@ -9,7 +9,6 @@
 #include "tool/tool.h"
 #include "worker/job/exit_map.h"
 #include "worker/report.h"
-#include "worker/results.h"
 
 enum {
 	SAMPLE_MS = 1000,
@@ -151,7 +150,8 @@ stall_run(struct worker *w, int64_t now)
 	if (when == -1 || now < when)
 		return;
 	w->stall_sampled_at = now;
-	if (w->link.up && !admission_suspended(&w->admission) && rate_time(&w->rate) < 0 && !results_choked(w))
+	if (w->link.up && !admission_suspended(&w->admission) && rate_time(&w->rate) < 0 &&
+	    !printer_is_blocked(&w->outputs.printer))
 		QUEUES_FOREACH(q, w)
 			watch(w, q, elapsed_ms);
 }

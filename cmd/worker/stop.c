@@ -18,7 +18,6 @@
 #include "worker/outcome/transfer.h"
 #include "worker/pipeline.h"
 #include "worker/report.h"
-#include "worker/results.h"
 #include "worker/stop.h"
 #include "worker/until.h"
 
@@ -35,6 +34,14 @@ stop_signal(struct worker *w, int sig)
 		tool_warn("waiting %g s at most for %zu running command%s; interrupt again to end %s",
 		    (double)w->shutdown.grace_ms / 1000, running, plural(running), running == 1 ? "it" : "them");
 	shutdown_request(&w->shutdown, SHUTDOWN_SIGNAL, sig);
+}
+
+bool
+stop_is_planned(const struct worker *w)
+{
+	if (w->counters.max_taken >= 0 || w->counters.max_started > 0 || w->finish.mode != FINISH_NEVER)
+		return true;
+	return limit_options.timeout >= 0 || limit_options.idle_timeout >= 0;
 }
 
 /* When --timeout or --idle-timeout expires; -1: neither is running. */
@@ -184,7 +191,7 @@ is_flushed(const struct worker *w)
 
 	if (outbox_session(o->replies) != NULL || downstream_session(&o->downstream) != NULL)
 		return false;
-	return queues_gone(w) && !results_pending(w);
+	return queues_gone(w) && !printer_has_pending(&w->outputs.printer);
 }
 
 bool

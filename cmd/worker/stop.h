@@ -5,6 +5,7 @@
 
 #include "worker/worker.h"
 
+bool	stop_is_planned(const struct worker *w);	/* true if an option makes the worker end by itself */
 void	stop_signal(struct worker *w, int sig);
 void	stop_run(struct worker *w, int64_t now);
 /* Advances the shutdown.  Returns true if something changed, so that subscriber_run() must be called again. */

@@ -11,7 +11,6 @@
 #include "worker/dispatch.h"
 #include "worker/notify.h"
 #include "worker/report.h"
-#include "worker/results.h"
 #include "worker/stop.h"
 #include "worker/turns.h"
 #include "worker/until.h"
@@ -35,20 +34,20 @@ has_enough_waiting(const struct worker *w)
 static void
 wait_for(struct worker *w, size_t nsessions, int64_t deadline)
 {
-	size_t input = RESULTS_FDS + runner_nfds(w->runner), own = input + 1;
-	struct pollfd *fds = pipes_poll(&w->pipes, own);
+	struct printer *printer = &w->outputs.printer;
+	size_t input = runner_nfds(w->runner), own = input + 1, nfds;
+	struct pollfd *fds = printer_prepare(printer, own, &nfds);
 
 	if (fds == NULL)
 		tool_fail(EX_OSERR, "cannot wait for commands: out of memory");
-	deadline = loop_earlier(deadline, results_poll(w, fds));
-	deadline = loop_earlier(deadline, runner_prepare(w->runner, fds + RESULTS_FDS));
+	deadline = loop_earlier(deadline, printer_deadline(printer));
+	deadline = loop_earlier(deadline, runner_prepare(w->runner, fds));
 	fds[input] = (struct pollfd){ .fd = w->input_open ? STDIN_FILENO : -1, .events = POLLIN };
-	loop_wait(w->sessions, nsessions, fds, own + w->pipes.nfds, deadline);
+	loop_wait(w->sessions, nsessions, fds, nfds, deadline);
 	if (fds[input].revents != 0)
 		until_read_input(w);
-	runner_polled(w->runner, fds + RESULTS_FDS);
-	pipes_read(&w->pipes, own);
-	results_io(w, fds);
+	runner_polled(w->runner, fds);
+	printer_polled(printer, own);
 }
 
 static int64_t
@@ -57,7 +56,7 @@ next_deadline(const struct worker *w)
 	const int64_t all[] = { w->subscriber_at, dispatch_deadline(w), stop_deadline(w), until_deadline(w),
 	    backlog_deadline(w), stall_deadline(w), unsettled_deadline(w->unsettled), queues_deadline(w), fleet_time(w),
 	    check_deadline(w), joblog_deadline(&w->outcomes.log), notify_time(), progress_time(),
-	    downstream_deadline(&w->outcomes.downstream) };
+	    downstream_deadline(&w->outcomes.downstream), captures_deadline(&w->outputs.captures) };
 	int64_t when = -1;
 
 	for (size_t i = 0; i < sizeof all / sizeof *all; i++)
@@ -96,7 +95,7 @@ wait_for_handlers(struct worker *w)
 	if (runner_stop(w->runner) || !schedule_empty(&w->schedule))
 		return;
 	notify_stopping(limit_ms);
-	while ((!runner_stop(w->runner) || results_pending(w)) && rmq_now() < end) {
+	while ((!runner_stop(w->runner) || printer_has_pending(&w->outputs.printer)) && rmq_now() < end) {
 		wait_for(w, 0, loop_earlier(end, notify_time()));
 		while ((sig = loop_signal()) != 0)
 			if (sig == SIGCHLD)

@@ -2,8 +2,8 @@
 /*
  * worker - the state that the files of this folder share
  *
- * The decisions are made in control/, schedule/ and outcome/, which do not see this header.
- * The files beside it connect those modules to the session, the runner and the output.
+ * The decisions are made in control/, schedule/, output/ and outcome/, which do not see this header.
+ * The files beside it connect those modules to the session and the runner.
  */
 #ifndef WORKER_H
 #define WORKER_H
@@ -16,10 +16,9 @@
 #include "tap/tap.h"
 #include "worker/fleet.h"
 #include "worker/outcome/outcome.h"
+#include "worker/output/outputs.h"
 #include "worker/queues.h"
 #include "worker/subscriber.h"
-
-enum output_mode { OUTPUT_OURS, OUTPUT_LINES, OUTPUT_PIECE };	/* how job output is passed on; see results.h */
 
 struct worker {
 	const struct rmq_config *config;
@@ -55,6 +54,7 @@ struct worker {
 	struct shutdown	 shutdown;
 	struct schedule	 schedule;
 	struct outcomes	 outcomes;
+	struct outputs	 outputs;
 	struct runner	*runner;
 	struct capture	 check;		/* the running --health-check command */
 	struct rate	 rate;
@@ -68,15 +68,7 @@ struct worker {
 	int64_t		 sampled_at;	/* when backlog.c last counted the queues */
 	int64_t		 jobs_counted;	/* the jobs that had ended or were left at that count; 0: unknown */
 	int64_t		 stall_sampled_at;
-
-	/* The output of commands; see worker/results.h. */
-	enum output_mode output;
-	struct pipes	 pipes;
-	struct output	 out, err;
-	uint64_t	 last_cookie;
-	bool		 writes;	/* the worker itself writes to standard output, so `out' is open */
-	bool		 output_linked;	/* standard output is a file that is not known to be deleted */
-	bool		 warned_output, warned_no_reader, warned_no_id;
+	bool		 warned_no_id;
 };
 
 /*

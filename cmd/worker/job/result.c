@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "worker/job/output_file.h"
 #include "worker/job/result.h"
+#include "worker/output/output_file.h"
 
 struct result
 result_of_wait(int wait_status, enum result_reason reason)

@@ -7,9 +7,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-enum { RESULT_MAX_OUTPUT = 128 << 20 };	/* bytes of an output that is published */
-enum { RESULT_TEXT = 320 };		/* room for any text of result_explain() */
-#define RESULT_TOO_LONG "the output is longer than 128 MiB"
+enum { RESULT_TEXT = 320 };	/* room for any text of result_explain() */
 
 enum result_kind {
 	RESULT_NONE,		/* the attempt was not made, or has not ended */
@@ -24,7 +22,7 @@ enum result_reason {
 	REASON_NONE,
 	REASON_TIMEOUT,
 	REASON_CANCELLED,
-	REASON_OUTPUT_LIMIT,	/* the job's output exceeded RESULT_MAX_OUTPUT */
+	REASON_OUTPUT_LIMIT,	/* the job's output exceeded JOB_OUTPUT_MAX */
 	REASON_OUTPUT_CUT,	/* the job's output file could take no more, so some output may be missing */
 	REASON_PARAMETER,	/* a field of --env is unusable */
 	REASON_NO_ANSWER,	/* a resident handler ended without answering */

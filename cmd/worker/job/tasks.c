@@ -2,18 +2,13 @@
 /*
  * The messages in hand.
  */
-#include <sys/stat.h>
-
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "settle/duplicate.h"
 #include "tool/memory.h"
 #include "worker/job/tasks.h"
-
-static const struct task_output no_output = { .file = -1, .closed_size = -1 };
 
 struct task *
 task_new(const struct rmq_delivery *d)
@@ -22,7 +17,6 @@ task_new(const struct rmq_delivery *d)
 
 	if ((t = calloc(1, sizeof *t)) == NULL)
 		return NULL;
-	t->output = no_output;
 	t->tag = d->tag;
 	t->owned = true;
 	t->fate = FATE_REQUEUE;
@@ -71,29 +65,6 @@ task_forget_record(struct task *t)
 }
 
 void
-task_close_output_file(struct task *t)
-{
-	if (t->output.file == -1)
-		return;
-	t->output.closed_size = task_output_size(t);
-	close(t->output.file);
-	t->output.file = -1;
-}
-
-void
-task_release_output(struct task *t)
-{
-	if (t->output.pipe != NULL)
-		pipe_release(t->output.pipe);
-	if (t->output.file != -1)
-		close(t->output.file);
-	rmq_buffer_free(&t->output.text);
-	parts_free(t->output.parts);
-	lines_free(&t->output.lines);
-	t->output = no_output;
-}
-
-void
 task_cancel_outgoing(struct task *t)
 {
 	outbox_cancel(t->outgoing);
@@ -105,9 +76,7 @@ void
 task_free(struct task *t)
 {
 	outbox_cancel(t->outgoing);
-	if (t->errors != NULL)
-		pipe_release(t->errors);
-	task_release_output(t);
+	job_output_release(&t->output);
 	task_forget_record(t);
 	argument_free(t->argument);
 	free(t->bad_parameter);
@@ -118,20 +87,4 @@ task_free(struct task *t)
 	duplicate_free(t->copy, &t->delivery);
 	task_set_input_size(t, 0);
 	free(t);
-}
-
-int64_t
-task_output_size(const struct task *t)
-{
-	struct stat st;
-
-	if (t->output.parts != NULL)
-		return (int64_t)t->output.parts->text.len;
-	if (t->output.text.len > 0)
-		return (int64_t)t->output.text.len;
-	if (t->output.pipe != NULL)
-		return (int64_t)t->output.pipe->received;
-	if (t->output.file == -1)
-		return t->output.closed_size;
-	return fstat(t->output.file, &st) == 0 ? st.st_size : -1;
 }

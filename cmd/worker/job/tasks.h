@@ -22,9 +22,8 @@
 #include "worker/job/argument.h"
 #include "worker/job/exit_map.h"
 #include "worker/job/joblog.h"
-#include "worker/job/parts.h"
-#include "worker/job/pipes.h"
 #include "worker/job/result.h"
+#include "worker/output/job_output.h"
 
 /*
  * WRITING: its command has ended, but its output is not yet where it has to be.  NOTING: it has succeeded, and the file
@@ -76,21 +75,6 @@ struct failure {
 	char	*said;			/* the end of its standard error; NULL: nothing */
 };
 
-/* What its command writes to standard output, if that is not ours. */
-struct task_output {
-	struct command_pipe	*pipe;	/* NULL: none */
-	int		 file;		/* see worker/results.h; -1: none */
-	int64_t		 closed_size;	/* of the file, if task_close_output_file() has closed it; -1: it has not */
-	int		 write_error;	/* why the file could take no more at some time, as an errno value; or 0 */
-	struct rmq_buffer text;		/* instead of these: the text of a resident handler's answer */
-	struct parts	*parts;		/* holds the file's contents or the text once forwarding has begun; or NULL */
-	struct lines	 lines;		/* of the file */
-	off_t		 done;		/* of the file: bytes before this are passed on */
-	bool		 lost;		/* somebody else's output cannot be written, so this one is not read */
-	bool		 begun;		/* nobody else's output comes before the rest */
-	uint64_t	 cookie;	/* of the end of it in our own output; 0: it is not there */
-};
-
 enum { TASK_LABEL = 256, TASK_CALLED_SIZE = LABEL_SIZE + TASK_LABEL + 32 };
 
 struct worker_queue;
@@ -137,8 +121,7 @@ struct task {
 	int64_t			 peer_opened_at;	/* likewise; of the worker that offered it; 0: none did */
 	bool			 owes_attempt;	/* likewise */
 	int64_t			 no_queue_since;	/* its copy comes back; 0: it does not */
-	struct command_pipe		*errors;	/* the command's standard error, or NULL: it is ours */
-	struct task_output	 output;
+	struct job_output	 output;
 	struct job_record	*record;	/* of the attempt, if there is a log; NULL: it is written */
 	struct failure		 failure;
 	struct reply		*reply;		/* that it wants, or NULL */
@@ -161,13 +144,9 @@ bool		 task_keep(struct task *, const struct rmq_delivery *);		/* for longer tha
 void		 task_set_input_size(struct task *t, size_t size);
 const char	*task_called(const struct task *);	/* in a line for people; good until the next one */
 void		 task_forget_record(struct task *);
-void		 task_close_output_file(struct task *t);	/* frees its room in the temporary folder */
-void		 task_release_output(struct task *);
 /* Stops tracking the task's copy, reply or forwarded output, which may still arrive. */
 void		 task_cancel_outgoing(struct task *t);
 void		 task_free(struct task *t);
-/* Bytes that its command wrote to its standard output so far; -1: not known, as it is ours. */
-int64_t		 task_output_size(const struct task *);
 
 static inline bool
 task_is_unstarted(const struct task *t)

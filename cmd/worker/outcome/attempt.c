@@ -73,9 +73,9 @@ conclude(struct outcomes *o, struct task *t)
 static struct rmq_bytes
 error_text(const struct task *t)
 {
-	if (t->failure.said != NULL || t->errors == NULL)
+	if (t->failure.said != NULL || t->output.errors == NULL)
 		return rmq_bytes(t->failure.said);
-	return (struct rmq_bytes){ t->errors->tail.len, t->errors->tail.text };
+	return (struct rmq_bytes){ t->output.errors->tail.len, t->output.errors->tail.text };
 }
 
 static void
@@ -86,7 +86,7 @@ note_failure(struct outcomes *o, struct task *t)
 	result_explain(t->result, policy_options.job_timeout, how, sizeof how);
 	outcome_note_error(o, how, error_text(t));
 	if (t->reply == NULL)
-		task_close_output_file(t);	/* a runaway output must not fill the folder until the retry */
+		job_output_close_file(&t->output);	/* it must not fill the folder until the retry */
 	o->unsuccessful++;
 	t->failure_number = health_job_failed(&o->health);
 }
@@ -124,7 +124,7 @@ attempt_ended(struct outcomes *o, struct task *t, bool output_lost)
 		return;
 	}
 	if (t->forwards && t->result.reason == REASON_OUTPUT_LIMIT) {
-		forward_refuse(o, t, RESULT_TOO_LONG);
+		forward_refuse(o, t, JOB_OUTPUT_TOO_LONG);
 		return;
 	}
 	if (has_failed(t))

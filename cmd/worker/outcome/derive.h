@@ -20,7 +20,7 @@
 #define DERIVE_H
 
 #include "message/uuid.h"
-#include "worker/job/parts.h"
+#include "worker/output/parts.h"
 
 /*
  * Fills in all properties but the message-id.  They borrow from `input', and from the returned table of headers, which

@@ -156,8 +156,8 @@ start_copy(struct outcomes *o, struct task *t, int64_t target)
 {
 	bool is_offer = t->offered_at != 0 && target == POLICY_NO_DELAY && o->breaker.open;
 
-	if (t->errors != NULL && t->failure.said == NULL)
-		t->failure.said = tail_text(&t->errors->tail);
+	if (t->output.errors != NULL && t->failure.said == NULL)
+		t->failure.said = tail_text(&t->output.errors->tail);
 	if (target == POLICY_DEAD && t->failure.reason == NULL)
 		t->failure.reason = "attempts";
 	t->failure.delay = target;

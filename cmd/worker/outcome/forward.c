@@ -7,7 +7,6 @@
 #include "loop/status.h"
 #include "tool/hint.h"
 #include "tool/plural.h"
-#include "worker/job/output_file.h"
 #include "worker/outcome/derive.h"
 #include "worker/outcome/failure.h"
 #include "worker/outcome/forward.h"
@@ -40,7 +39,7 @@ forward_refuse(struct outcomes *o, struct task *t, const char *cause)
 	snprintf(why, sizeof why, "cannot forward its output: %s", cause);
 	outcome_note_error(o, why, rmq_bytes(""));
 	task_cancel_outgoing(t);
-	task_close_output_file(t);
+	job_output_close_file(&t->output);
 	for (struct task *member = t; member != NULL; member = member->joined)
 		member->result = refused;
 	if (would_repeat_forever(t, action)) {
@@ -74,7 +73,7 @@ warn_of_dropped_output(const struct task *t)
 bool
 forward_begin(struct outcomes *o, struct task *t)
 {
-	bool has_output = t->output.file != -1 ? task_output_size(t) != 0 : t->output.text.len > 0;
+	bool has_output = job_output_has_file(&t->output) ? job_output_size(&t->output) != 0 : t->output.text.len > 0;
 
 	if (t->result.code != 0) {
 		if (has_output)
@@ -152,16 +151,16 @@ forward_collect(struct outcomes *o, int64_t now)
 static bool
 load_output(const struct forward_mode *mode, struct task *t, struct rmq_error *e)
 {
-	struct task_output *output = &t->output;
+	struct job_output *output = &t->output;
 
 	if (output->parts != NULL)
 		return true;
-	if (output->text.len > RESULT_MAX_OUTPUT)
-		return rmq_fail(e, RMQ_BAD_RECORD, 0, RESULT_TOO_LONG);
-	if (output->file != -1) {
-		if (!output_file_read(output->file, &output->text, e))
+	if (output->text.len > JOB_OUTPUT_MAX)
+		return rmq_fail(e, RMQ_BAD_RECORD, 0, JOB_OUTPUT_TOO_LONG);
+	if (job_output_has_file(output)) {
+		if (!job_output_read(output, &output->text, e))
 			return false;
-		task_close_output_file(t);
+		job_output_close_file(&t->output);
 	}
 	output->parts = parts_new(t, &output->text, mode->by_line);
 	return true;

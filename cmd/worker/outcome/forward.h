@@ -2,7 +2,7 @@
 /*
  * forward - publishes the output of a successful job, and acknowledges its message once all of that is confirmed
  *
- *	worker/job/parts.h	which messages the output makes, and which of them are unconfirmed
+ *	worker/output/parts.h	which messages the output makes, and which of them are unconfirmed
  *	derive.h		their properties
  *	downstream.h		the queue, and whether it takes messages
  *

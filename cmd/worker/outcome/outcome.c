@@ -15,7 +15,7 @@ outcome_log(struct outcomes *o, struct task *t, const char *outcome)
 
 	if (r != NULL && t->result.kind != RESULT_NONE) {
 		r->result = t->result;
-		r->received = task_output_size(t);
+		r->received = job_output_size(&t->output);
 		r->outcome = outcome;
 		joblog_write(&o->log, r);
 	}
@@ -90,6 +90,7 @@ static void
 mark_requeue(struct outcomes *o, struct task *t, enum task_fate fate)
 {
 	task_cancel_outgoing(t);
+	job_output_release(&t->output);
 	schedule_move(o->schedule, t, TASK_REQUEUING);
 	t->fate = fate;
 }

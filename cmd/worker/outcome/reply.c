@@ -9,7 +9,6 @@
 #include "message/outcome.h"
 #include "message/properties.h"
 #include "tool/tool.h"
-#include "worker/job/output_file.h"
 #include "worker/outcome/attempt.h"
 #include "worker/outcome/content.h"
 #include "worker/outcome/reply.h"
@@ -66,8 +65,8 @@ static bool
 read_body(const struct task *t, struct rmq_buffer *body, struct rmq_error *e)
 {
 	if (t->result.reason == REASON_OUTPUT_LIMIT)
-		return rmq_fail(e, RMQ_BAD_RECORD, 0, RESULT_TOO_LONG);
-	return output_file_read(t->output.file, body, e);
+		return rmq_fail(e, RMQ_BAD_RECORD, 0, JOB_OUTPUT_TOO_LONG);
+	return job_output_read(&t->output, body, e);
 }
 
 static bool
@@ -105,7 +104,7 @@ build_and_submit(struct outbox *outbox, struct task *t, struct rmq_error *e)
 
 	if (t->reply->no_body)
 		return submit(outbox, t, &body, e);
-	if (t->output.file == -1)
+	if (!job_output_has_file(&t->output))
 		return submit(outbox, t, &t->output.text, e);
 	submitted = read_body(t, &body, e) && submit(outbox, t, &body, e);
 	rmq_buffer_free(&body);

@@ -45,7 +45,6 @@ backend_job(const struct runner_request *request)
 	struct runner_job *job = allocate(sizeof *job);
 
 	job->owner = request->owner;
-	job->output_file = request->publishes_output ? request->output_file : -1;
 	return job;
 }
 
@@ -121,6 +120,13 @@ void
 runner_cancel(struct runner *r, int sig, int64_t kill_after_ms)
 {
 	r->ops->cancel(r, sig, kill_after_ms);
+}
+
+void
+runner_kill(struct runner *r, const void *owner, enum result_reason reason)
+{
+	if (r->ops->kill != NULL)
+		r->ops->kill(r, owner, reason);
 }
 
 void

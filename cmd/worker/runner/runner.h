@@ -20,8 +20,8 @@
 #include "output/output.h"
 #include "process/environ.h"
 #include "worker/job/argument.h"
-#include "worker/job/pipes.h"
 #include "worker/job/result.h"
+#include "worker/output/job_output.h"
 
 struct runner;
 
@@ -51,9 +51,8 @@ struct runner_request {
 	const struct argument *argument;	/* the command line of -I, whose input is then /dev/null; or NULL */
 	bool		 bad_parameter;	/* the job fails without running */
 	int		 output, errors;	/* stdout and stderr of a spawned command; -1: the worker's own */
-	bool		 publishes_output;	/* the output is limited to RESULT_MAX_OUTPUT */
+	bool		 publishes_output;	/* a handler's answer is limited to JOB_OUTPUT_MAX */
 	bool		 wants_reply;	/* even a failure's output is published, and the job is not retried */
-	int		 output_file;	/* with publishes_output, a duplicate of `output' that outlasts the job */
 };
 
 /* An accepted request.  The caller only reads it, but may take ownership of `text' once the job has ended. */
@@ -67,7 +66,6 @@ struct runner_job {
 	int64_t		 check_at;	/* when to check whether a signal has stopped the job's process; -1: never */
 	pid_t		 stopped;	/* the process that was last reported as stopped; 0: none */
 	struct result	 result;	/* its `reason' is set as soon as the job is being terminated */
-	int		 output_file;	/* the file of a spawned command's output, if that is published; -1: none */
 
 	/* The remaining members are only for resident handlers. */
 	struct rmq_buffer text;		/* the answer's text, or else an explanation of why there was no answer */
@@ -92,6 +90,8 @@ int		 runner_failure(const struct runner *r);
 int64_t		 runner_ready_at(struct runner *r);
 /* Signals all jobs; SIGKILL follows after `kill_after_ms', unless that is negative. */
 void		 runner_cancel(struct runner *r, int sig, int64_t kill_after_ms);
+/* Sends SIGKILL to the owner's spawned command, if that is still running. */
+void		 runner_kill(struct runner *r, const void *owner, enum result_reason reason);
 /* Takes back the requests that can still be kept from starting.  They come out of runner_next(). */
 void		 runner_recall(struct runner *r);
 /* Like runner_recall(), and ends the resident handlers.  May be repeated; returns false until they have exited. */

@@ -1,26 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 /* One process per request: the body is its standard input or an argument, and the rest is in its environment. */
-#include <sys/stat.h>
-
 #include <signal.h>
 
-#include "loop/loop.h"
 #include "process/executable.h"
 #include "tool/tool.h"
 #include "worker/runner/backend.h"
-
-enum { MAX_BYTES_PER_MS = 4 << 20 };	/* the fastest that a command is assumed to write its output */
-
-struct spawner {
-	struct runner	 runner;
-	int64_t		 check_at;	/* when to check the sizes of output files next; -1: none is being written */
-};
-
-static void
-schedule_check(struct spawner *s, off_t output_size)
-{
-	s->check_at = loop_earlier(s->check_at, rmq_now() + 1 + (RESULT_MAX_OUTPUT - output_size) / MAX_BYTES_PER_MS);
-}
 
 static int
 refuse(struct runner *r, const struct runner_request *request, int code, enum result_reason reason)
@@ -51,8 +35,6 @@ start(struct runner *r, const struct runner_request *request)
 	process.env = r->environ.vars;
 	if ((pid = job_start(&process, &why)) > 0) {
 		backend_activate(r, backend_job(request), pid);
-		if (request->publishes_output)
-			schedule_check((struct spawner *)r, 0);
 		return 0;
 	}
 	if (why.fault != JOB_TOO_LARGE || request->message.delivery == NULL)
@@ -87,33 +69,14 @@ expired(struct runner *r, struct runner_job *job)
 		terminate(job, job->result.reason, SIGKILL, -1);
 }
 
-/* Kills commands whose output is too large.  Sizes are polled because a command may seek, so its output is a file. */
 static void
-check_outputs(struct runner *r, int64_t now)
+kill_job(struct runner *r, const void *owner, enum result_reason reason)
 {
-	struct spawner *s = (struct spawner *)r;
 	struct runner_job *job;
-	struct stat st;
 
-	if (s->check_at == -1 || now < s->check_at)
-		return;
-	s->check_at = -1;
-	TAILQ_FOREACH(job, &r->active, link) {
-		if (job->output_file == -1 || fstat(job->output_file, &st) == -1)
-			continue;
-		if (st.st_size <= RESULT_MAX_OUTPUT)
-			schedule_check(s, st.st_size);
-		else
-			terminate(job, job->result.reason != REASON_NONE ? job->result.reason : REASON_OUTPUT_LIMIT,
-			    SIGKILL, -1);
-	}
-}
-
-static int64_t
-next_check(struct runner *r, struct pollfd *fds)
-{
-	(void)fds;
-	return ((struct spawner *)r)->check_at;
+	TAILQ_FOREACH(job, &r->active, link)
+		if (job->owner == owner)
+			terminate(job, job->result.reason != REASON_NONE ? job->result.reason : reason, SIGKILL, -1);
 }
 
 static void
@@ -135,11 +98,8 @@ struct runner *
 runner_open_spawn(const struct runner_config *config)
 {
 	static const struct runner_ops ops = { .start = start, .cancel = cancel, .expired = expired, .exited = exited,
-	    .prepare = next_check, .run = check_outputs };
-	struct spawner *s;
+	    .kill = kill_job };
 
 	executable_warn(config->argv[0], true);
-	s = backend_open(sizeof *s, &ops, config);
-	s->check_at = -1;
-	return &s->runner;
+	return backend_open(sizeof(struct runner), &ops, config);
 }

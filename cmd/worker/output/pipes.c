@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "worker/job/pipes.h"
+#include "worker/output/pipes.h"
 
 enum { CHUNK = 16 * 1024 };
 

@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "worker/job/tail.h"
+#include "worker/output/tail.h"
 
 static char *
 words(const char *data, size_t len)

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "worker/job/lines.h"
+#include "worker/output/lines.h"
 
 bool
 lines_begin(struct lines *l, struct output *to, const char *tag, bool alone)

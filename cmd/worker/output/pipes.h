@@ -13,8 +13,8 @@
 
 #include <poll.h>
 
-#include "worker/job/lines.h"
-#include "worker/job/tail.h"
+#include "worker/output/lines.h"
+#include "worker/output/tail.h"
 
 struct command_pipe {
 	struct command_pipe	*next;

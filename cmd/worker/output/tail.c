@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT */
-/* See worker/job/tail.h. */
+/* See worker/output/tail.h. */
 #include <stdlib.h>
 #include <string.h>
 
 #include "tool/escape.h"
-#include "worker/job/tail.h"
+#include "worker/output/tail.h"
 
 void
 tail_keep(struct tail *t, const char *data, size_t len)

@@ -15,7 +15,7 @@
 
 #include <cmocka.h>
 
-#include "worker/job/pipes.h"
+#include "worker/output/pipes.h"
 
 enum { ROOM = 1024 * 1024 };
 

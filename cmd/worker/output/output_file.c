@@ -6,12 +6,10 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
 #include "process/job.h"
-#include "worker/job/output_file.h"
-#include "worker/job/result.h"
+#include "worker/output/output_file.h"
 
 enum { MIN_BLOCK = 512 };	/* divides the block size of every file system */
 
@@ -27,8 +25,8 @@ output_file_folder(void)
  * The file is in memory only if the folder is unusable.  It is append-only, because a command may open its standard
  * output a second time, as /dev/stdout.  Its modification time is 0 until the first write, even one that fails.
  */
-int
-output_file_open(void)
+static int
+create(void)
 {
 	char path[512];
 	int fd = -1, n;
@@ -44,6 +42,25 @@ output_file_open(void)
 		futimens(fd, (const struct timespec[2]){ 0 });
 	}
 	return fd;
+}
+
+int
+output_file_open(int *writer)
+{
+	int file = create();
+
+	if (file == -1 || (*writer = fcntl(file, F_DUPFD_CLOEXEC, STDERR_FILENO + 1)) != -1)
+		return file;
+	close(file);
+	return -1;
+}
+
+int64_t
+output_file_size(int file)
+{
+	struct stat st;
+
+	return fstat(file, &st) == 0 ? st.st_size : -1;
 }
 
 int
@@ -77,26 +94,4 @@ output_file_may_be_cut(int file)
 	if (fstat(file, &st) == -1)
 		return true;
 	return st.st_mtime != 0 && st.st_size % MIN_BLOCK == 0;
-}
-
-bool
-output_file_read(int file, struct rmq_buffer *text, struct rmq_error *e)
-{
-	struct stat st;
-	ssize_t n = 1;
-
-	if (fstat(file, &st) == -1)
-		return rmq_fail(e, RMQ_SYSTEM, 0, "%s", strerror(errno));
-	if (st.st_size > RESULT_MAX_OUTPUT)
-		return rmq_fail(e, RMQ_BAD_RECORD, 0, RESULT_TOO_LONG);
-	if (!rmq_buffer_reserve(text, (size_t)st.st_size))
-		return rmq_fail(e, RMQ_SYSTEM, 0, "out of memory");
-	while (n != 0 && text->len < (size_t)st.st_size) {
-		n = pread(file, text->data + text->len, (size_t)st.st_size - text->len, (off_t)text->len);
-		if (n == -1 && errno != EINTR)
-			return rmq_fail(e, RMQ_SYSTEM, 0, "%s", strerror(errno));
-		if (n > 0)
-			text->len += (size_t)n;
-	}
-	return true;
 }

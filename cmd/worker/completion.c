@@ -1,0 +1,132 @@
+/* SPDX-License-Identifier: MIT */
+/* See completion.h. */
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "worker/batch.h"
+#include "worker/completion.h"
+#include "worker/log.h"
+#include "worker/outcome/attempt.h"
+
+/* Stores the text of a resident handler's answer: it is the output to publish, or else the text of x-last-error. */
+static void
+take_text(struct task *t, struct runner_job *job)
+{
+	bool is_output = t->reply != NULL || (t->forwards && job->result.code == 0);
+	struct tail tail;
+
+	free(t->failure.said);
+	t->failure.said = job->result.kind == RESULT_REFUSED ? strdup(task_refusal(t)) : NULL;
+	if (job->text.len > 0 && !is_output) {
+		tail.len = 0;
+		tail_keep(&tail, job->text.data, job->text.len);
+		t->failure.said = tail_text(&tail);
+	}
+	if (job->result.kind == RESULT_ANSWERED) {
+		t->output.text = job->text;
+		job->text = (struct rmq_buffer){ 0 };
+	}
+}
+
+/* The runner never began the job, so it counts neither as an attempt nor towards --max-jobs. */
+static void
+on_returned(struct worker *w, struct task *t)
+{
+	w->counters.started--;
+	if (!t->tried)
+		t->message = t->attempt = 0;
+	if (t->owned)
+		schedule_move(&w->schedule, t, TASK_WAITING);
+	else
+		outcome_dispose(&w->outcomes, t, FATE_FORGET);
+}
+
+/* A shell reports its child's SIGPIPE as status 141. */
+static bool
+got_sigpipe(struct result result)
+{
+	return result.code == (result.kind == RESULT_SIGNALED ? SIGPIPE : 128 + SIGPIPE);
+}
+
+/* A command may ignore its write errors, so its status 0 is believed only if its output file has had room. */
+static void
+complete_output(struct worker *w, struct task *t)
+{
+	int write_error = outputs_complete(&w->outputs, &t->output);
+
+	if (write_error != 0 && t->result.code == 0 && t->result.reason == REASON_NONE) {
+		t->result.reason = REASON_OUTPUT_CUT;
+		t->result.error = write_error;
+		job_output_close_file(&t->output);
+	}
+}
+
+/* Returns true if the task has to wait until its output is printed. */
+static bool
+begin_printing(struct task *t)
+{
+	if (t->output.printout == NULL || t->result.reason == REASON_OUTPUT_CUT)
+		return false;
+	return printout_end(t->output.printout);
+}
+
+/* A job that the shutdown has terminated is requeued, even if it exits with 0. */
+static void
+on_ended(struct worker *w, struct task *t, struct runner_job *job, int64_t now)
+{
+	bool terminated = w->shutdown.stage >= STAGE_TERMINATING;
+	bool failed = exit_map_action(job->result) != ACTION_ACK;
+
+	t->result = job->result;
+	t->requested_ms = job->requested_ms;
+	t->tried = true;
+	w->outcomes.unanswered.has_answered |= job->result.kind == RESULT_ANSWERED;
+	take_text(t, job);
+	if (w->command != NULL)
+		admission_job_ended(&w->admission, now);
+	if (failed && !terminated)
+		batch_warn_of_delimiter(t);
+	log_ended(t, job);
+	task_set_input_size(t, 0);
+	schedule_move(&w->schedule, t, TASK_WRITING);
+	if (failed && t->result.code != 0)
+		outputs_job_failed(&w->outputs, &t->output, task_publishes_output(t), got_sigpipe(t->result));
+	complete_output(w, t);
+	if (!begin_printing(t) || terminated)
+		attempt_ended(&w->outcomes, t, terminated || outputs_lost(&t->output));
+}
+
+static void
+take_results(struct worker *w, int64_t now)
+{
+	struct runner_job *job;
+	bool ended = false;
+
+	while ((job = runner_next(w->runner)) != NULL) {
+		w->counters.active_at = now;
+		ended = true;
+		if (job->result.kind == RESULT_NONE)
+			on_returned(w, job->owner);
+		else
+			on_ended(w, job->owner, job, now);
+	}
+	if (ended)
+		inherited_check_deleted(&w->outputs.inherited);
+}
+
+void
+completion_run(struct worker *w, int64_t now)
+{
+	struct task *t;
+
+	take_results(w, now);
+	while ((t = captures_next_oversized(&w->outputs.captures, now)) != NULL)
+		runner_kill(w->runner, t, REASON_OUTPUT_LIMIT);
+	printer_run(&w->outputs.printer);
+	while ((t = printer_next_finished(&w->outputs.printer)) != NULL) {
+		w->counters.active_at = now;
+		attempt_ended(&w->outcomes, t, outputs_lost(&t->output));
+	}
+	outcome_sync_once(&w->outcomes);
+}

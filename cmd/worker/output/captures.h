@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * captures - keeps the standard output of commands in temporary files, for --collect, --reply and --forward
+ *
+ * An output is a file and not a pipe, because programs seek in /dev/stdout, and some lose what a full pipe has not
+ * taken when they exit.  This module watches each file until it is complete: it limits its size, and notices a full
+ * folder.
+ */
+#ifndef WORKER_CAPTURES_H
+#define WORKER_CAPTURES_H
+
+#include <sys/queue.h>
+#include <sys/types.h>
+
+#include <rmq.h>
+
+enum capture_use { CAPTURE_COLLECT, CAPTURE_REPLY, CAPTURE_FORWARD };
+
+struct captured;	/* the file of one job */
+
+struct captures {
+	TAILQ_HEAD(, captured) incomplete;
+	int64_t		 size_check_at;	/* when some file may have exceeded its limit; -1: none has a limit */
+};
+
+void	captures_init(struct captures *captures);
+/* Returns a new file, and in `writer' the command's descriptor, which the caller closes.  NULL: see errno. */
+struct captured *captures_add(struct captures *captures, enum capture_use use, void *owner, int *writer);
+/* Returns the owner of a running command whose output has become too large to publish, once for each; or NULL. */
+void	*captures_next_oversized(struct captures *captures, int64_t now);
+int64_t	captures_deadline(const struct captures *captures);	/* -1: none */
+
+/* Call when the output is complete.  Returns an errno value if the file could take no more at some time, or 0. */
+int	captured_complete(struct captured *captured);
+int64_t	captured_size(const struct captured *captured);		/* also after captured_close(); -1: unknown */
+ssize_t	captured_read(const struct captured *captured, void *data, size_t size, int64_t offset);	/* as pread() */
+bool	captured_is_open(const struct captured *captured);
+void	captured_close(struct captured *captured);	/* may be repeated */
+void	captured_free(struct captured *captured);	/* accepts NULL */
+
+#endif

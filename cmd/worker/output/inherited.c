@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: MIT */
+/* See inherited.h. */
+#include <sys/stat.h>
+
+#include <poll.h>
+#include <unistd.h>
+
+#include "tool/named.h"
+#include "tool/tool.h"
+#include "worker/output/inherited.h"
+
+void
+inherited_init(struct inherited *inherited)
+{
+	*inherited = (struct inherited){ .output_linked = named_is_linked(STDOUT_FILENO) };
+}
+
+/* A terminal that has hung up polls alike, but raises no SIGPIPE. */
+bool
+inherited_has_no_reader(int fd)
+{
+	struct pollfd p = { .fd = fd, .events = POLLOUT };
+	struct stat st;
+
+	if (poll(&p, 1, 0) != 1 || (p.revents & (POLLERR | POLLHUP)) == 0)
+		return false;
+	return fstat(fd, &st) == 0 && (S_ISFIFO(st.st_mode) || S_ISSOCK(st.st_mode));
+}
+
+void
+inherited_check_deleted(struct inherited *inherited)
+{
+	if (!inherited->output_linked || named_is_linked(STDOUT_FILENO))
+		return;
+	inherited->output_linked = false;
+	if (named_is_lost(STDOUT_FILENO))
+		tool_warn("warning: the file of standard output was deleted, so the output of jobs is lost; rotate it "
+		    "with copytruncate");
+}
+
+void
+inherited_warn_no_reader(struct inherited *inherited, const char *stream, bool job_got_sigpipe)
+{
+	if (job_got_sigpipe && !inherited->warned_broken_pipe) {
+		tool_warn("cannot write standard %s: its reader has exited; requeuing the job and stopping", stream);
+		inherited->warned_broken_pipe = true;
+	} else if (!job_got_sigpipe && !inherited->warned_no_reader) {
+		tool_warn("warning: the reader of standard %s has exited, which may be why jobs fail", stream);
+		inherited->warned_no_reader = true;
+	}
+}

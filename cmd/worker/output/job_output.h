@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: MIT */
+/* job_output - what one job has written, wherever that is kept; see outputs.h */
+#ifndef WORKER_JOB_OUTPUT_H
+#define WORKER_JOB_OUTPUT_H
+
+#include <rmq.h>
+
+#include "worker/output/parts.h"
+#include "worker/output/pipes.h"
+
+enum { JOB_OUTPUT_MAX = 128 << 20 };	/* bytes of an output that is published */
+#define JOB_OUTPUT_TOO_LONG "the output is longer than 128 MiB"
+
+/* All zero is a job that has the worker's own standard output and error.  A pointer is NULL if it does not apply. */
+struct job_output {
+	struct captured		*captured;	/* its temporary file */
+	struct printout		*printout;	/* its way to the worker's standard output */
+	struct command_pipe	*errors;	/* its standard error */
+	struct rmq_buffer	 text;		/* a resident handler's answer, or a file that is being forwarded */
+	struct parts		*parts;		/* has taken over `text' once forwarding has begun */
+	bool			 broken_pipe;	/* an inherited stream without a reader has killed the job */
+};
+
+/* Returns the bytes of standard output so far; -1 if that is unknown, as the job has the worker's own. */
+int64_t	job_output_size(const struct job_output *output);
+bool	job_output_has_file(const struct job_output *output);	/* false also once the file is closed */
+/* Reads the file into an empty buffer.  Fails with RMQ_BAD_RECORD if it has more than JOB_OUTPUT_MAX bytes. */
+bool	job_output_read(const struct job_output *output, struct rmq_buffer *text, struct rmq_error *error);
+void	job_output_close_file(struct job_output *output);	/* frees its room in the temporary folder */
+void	job_output_release(struct job_output *output);		/* frees everything, and leaves all zero */
+
+#endif

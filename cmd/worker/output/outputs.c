@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: MIT */
+/* See outputs.h. */
+#include <unistd.h>
+
+#include "output/progress.h"
+#include "tool/tool.h"
+#include "worker/output/outputs.h"
+
+static enum printer_mode
+choose_mode(const struct outputs_config *config)
+{
+	if (config->tags || config->collect)
+		return PRINT_JOBS;
+	return config->chats ? PRINT_CHAT : PRINT_NOTHING;
+}
+
+void
+outputs_open(struct outputs *o, const struct outputs_config *config)
+{
+	*o = (struct outputs){ .config = *config };
+	if (config->tags)
+		tag_compile(&o->tag, config->tagstring, config->placeholder);
+	captures_init(&o->captures);
+	inherited_init(&o->inherited);
+	printer_open(&o->printer, &(struct printer_config){ .mode = choose_mode(config),
+	    .ends_by_itself = config->ends_by_itself, .shutdown = config->shutdown });
+}
+
+void
+outputs_close(struct outputs *o)
+{
+	printer_close(&o->printer);
+	tag_free(&o->tag);
+}
+
+/* An empty tag adds only the newline that a last line lacks, without which the progress line would overwrite it. */
+static const char *
+choose_tag(struct outputs *o, const struct outputs_request *request, bool escape, bool beside_progress)
+{
+	if (o->config.tags)
+		return tag_format(&o->tag, &request->tag, escape);
+	return beside_progress ? "" : NULL;
+}
+
+static bool
+capture(struct outputs *o, struct job_output *job, enum capture_use use, void *owner, int *fd)
+{
+	job->captured = captures_add(&o->captures, use, owner, fd);
+	return job->captured != NULL;
+}
+
+static bool
+start_output(struct outputs *o, struct job_output *job, const struct outputs_request *request, int *fd)
+{
+	bool on_terminal = o->printer.out.escape;
+	const char *tag;
+
+	if (request->replies || request->forwards)
+		return capture(o, job, request->replies ? CAPTURE_REPLY : CAPTURE_FORWARD, request->owner, fd);
+	if (!o->config.tags && !o->config.collect)
+		return true;
+	tag = choose_tag(o, request, on_terminal, on_terminal && progress_time() != -1);
+	if (!o->config.collect)
+		job->printout = printer_add_pipe(&o->printer, request->owner, tag, fd);
+	else if (capture(o, job, CAPTURE_COLLECT, request->owner, fd))
+		job->printout = printer_add_file(&o->printer, request->owner, tag, job->captured);
+	return job->printout != NULL;
+}
+
+static bool
+start_errors(struct outputs *o, struct job_output *job, const struct outputs_request *request, int *fd)
+{
+	const char *tag = choose_tag(o, request, o->printer.err.escape, progress_time() != -1);
+
+	if (tag == NULL && !request->keeps_errors)
+		return true;
+	job->errors = pipe_open(&o->printer.pipes, &o->printer.err, tag, fd);
+	return job->errors != NULL;
+}
+
+bool
+outputs_start(struct outputs *o, struct job_output *job, const struct outputs_request *request, int *output,
+    int *errors)
+{
+	return start_output(o, job, request, output) && start_errors(o, job, request, errors);
+}
+
+/* Returns "output" or "error" if the job has inherited that stream of the worker, and its reader has exited. */
+static const char *
+find_unread_stream(const struct outputs *o, const struct job_output *job, bool published)
+{
+	if (!published && inherited_has_no_reader(STDOUT_FILENO))
+		return "output";
+	if (job->errors == NULL && !o->config.resident && inherited_has_no_reader(STDERR_FILENO))
+		return "error";
+	return NULL;
+}
+
+void
+outputs_job_failed(struct outputs *o, struct job_output *job, bool published, bool got_sigpipe)
+{
+	const char *stream;
+
+	if (o->printer.config.mode == PRINT_JOBS || (stream = find_unread_stream(o, job, published)) == NULL)
+		return;
+	inherited_warn_no_reader(&o->inherited, stream, got_sigpipe);
+	job->broken_pipe = got_sigpipe;
+	if (got_sigpipe)
+		shutdown_request(o->config.shutdown, SHUTDOWN_ERROR, EX_IOERR);
+}
+
+int
+outputs_complete(struct outputs *o, struct job_output *job)
+{
+	if (job->errors != NULL) {
+		(void)pipe_drained(job->errors);
+		output_io(&o->printer.err, 0);
+	}
+	return job->captured != NULL ? captured_complete(job->captured) : 0;
+}
+
+bool
+outputs_lost(const struct job_output *job)
+{
+	return job->broken_pipe || (job->printout != NULL && printout_is_lost(job->printout));
+}

@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * outputs - decides where the standard output and error of each job go
+ *
+ *	by default		the job inherits the worker's standard output; inherited.h watches that
+ *	--tag			a pipe, which printer.h passes on line by line
+ *	--collect		a file of captures.h, which printer.h writes in one piece
+ *	--reply, --forward	such a file, which the caller publishes, whatever the other options say
+ *
+ * Standard error is a pipe if its lines get a tag, must not mix with the progress line, or explain a failure later.
+ * This folder knows no task: it returns the `owner' that the caller has given for a job.
+ */
+#ifndef WORKER_OUTPUTS_H
+#define WORKER_OUTPUTS_H
+
+#include "worker/output/captures.h"
+#include "worker/output/inherited.h"
+#include "worker/output/job_output.h"
+#include "worker/output/printer.h"
+#include "worker/output/tag.h"
+
+struct outputs_config {
+	bool		 tags, collect;
+	const char	*tagstring, *placeholder;	/* see tag_compile() */
+	bool		 chats, resident;
+	bool		 ends_by_itself;	/* the worker has a limit, or stops when its work is done */
+	struct shutdown	*shutdown;
+};
+
+struct outputs {
+	struct outputs_config config;
+	struct captures	 captures;
+	struct printer	 printer;
+	struct inherited inherited;
+	struct tag	 tag;
+};
+
+/* A command that is about to start. */
+struct outputs_request {
+	void		*owner;
+	bool		 replies, forwards;	/* its output is published in this way */
+	bool		 keeps_errors;		/* the end of its standard error is needed if it fails */
+	struct tag_source tag;			/* is read only with `tags' */
+};
+
+void	outputs_open(struct outputs *outputs, const struct outputs_config *config);
+void	outputs_close(struct outputs *outputs);		/* each job_output must have been released */
+/*
+ * Fills in an empty `job', and sets the descriptors for the command's standard output and error, unless it inherits
+ * them.  The caller closes those, also after a failure.  False: see errno.
+ */
+bool	outputs_start(struct outputs *outputs, struct job_output *job, const struct outputs_request *request,
+	    int *output, int *errors);
+/* Call for a job that has failed.  If an inherited stream without a reader has killed it, the worker stops. */
+void	outputs_job_failed(struct outputs *outputs, struct job_output *job, bool published, bool got_sigpipe);
+/* Call when a job has ended.  Returns an errno value if its file could take no more at some time, or 0. */
+int	outputs_complete(struct outputs *outputs, struct job_output *job);
+bool	outputs_lost(const struct job_output *job);	/* its output can never be written whole */
+
+#endif
