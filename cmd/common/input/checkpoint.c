@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "input/checkpoint.h"
+#include "input/resume.h"
 #include "input/source.h"
 #include "tool/disk.h"
 #include "tool/tool.h"

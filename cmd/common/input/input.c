@@ -70,8 +70,8 @@ unread(const struct input *in)
 	return (struct splitter_text){ len > 0 ? in->buffer.data + in->taken : "", len, in->at_end, in->skips_nuls };
 }
 
-static bool
-uses_splitter(const struct input *in)
+bool
+input_uses_splitter(const struct input *in)
 {
 	return in->json && in->delimiter == '\n';
 }
@@ -101,7 +101,7 @@ hand_out(struct input *in, size_t len, size_t delimiter)
 	in->start = in->end;
 	in->consecutive = in->record_line == in->lines ? in->consecutive + 1 : 0;
 	in->record_line = in->lines + 1;
-	if (uses_splitter(in)) {
+	if (input_uses_splitter(in)) {
 		consume_json(in, len + delimiter);
 		splitter_consumed(&in->splitter);
 	} else if (in->firstline != NULL) {
@@ -267,11 +267,11 @@ find(struct input *in, struct found *f)
 		if (bom > 0)
 			consume(in, bom);
 	}
-	if (in->skips_nuls && !uses_splitter(in) && !skip_nuls(in))
+	if (in->skips_nuls && !input_uses_splitter(in) && !skip_nuls(in))
 		return incomplete(in);
 	if (in->firstline != NULL)
 		return find_multiline(in, f);
-	return uses_splitter(in) ? find_json(in, f) : find_delimited(in, f);
+	return input_uses_splitter(in) ? find_json(in, f) : find_delimited(in, f);
 }
 
 enum input_status
@@ -360,52 +360,6 @@ input_restart(struct input *in, struct input_position position)
 	in->multiline = (struct multiline){ 0 };
 }
 
-bool
-input_seek(struct input *in, struct input_position position, uint64_t records)
-{
-	if (lseek(in->fd, (off_t)position.offset, SEEK_SET) == -1)
-		return false;
-	input_restart(in, position);
-	in->records = records;
-	return true;
-}
-
-static bool
-is_preceded_by(const struct input *in, struct rmq_bytes bytes)
-{
-	char before[2];
-
-	return in->end >= bytes.len &&
-	    pread(in->fd, before, bytes.len, (off_t)(in->end - bytes.len)) == (ssize_t)bytes.len &&
-	    memcmp(before, bytes.data, bytes.len) == 0;
-}
-
-static bool
-skip_prefix(struct input *in, struct rmq_bytes prefix)
-{
-	struct splitter_text text = unread(in);
-
-	if (text.len < prefix.len || memcmp(text.data, prefix.data, prefix.len) != 0)
-		return false;
-	consume(in, prefix.len);
-	return true;
-}
-
-bool
-input_skip_late_delimiter(struct input *in)
-{
-	if (in->records == 0 || uses_splitter(in) || is_preceded_by(in, input_delimiter(in)))
-		return true;
-	/* If this read finds the end, the run reads no more, so a later delimiter is left to the next run. */
-	input_read(in);
-	if (unread(in).len == 0 || skip_prefix(in, input_delimiter(in)))
-		return true;
-	if (in->crlf)
-		return is_preceded_by(in, rmq_bytes("\r")) && skip_prefix(in, rmq_bytes("\n"));
-	/* The CR of a line's ending would otherwise become a message of its own. */
-	return in->delimiter == '\n' && skip_prefix(in, rmq_bytes("\r\n"));
-}
-
 void
 input_start_checksum(struct input *in, struct checksum before)
 {
@@ -449,10 +403,18 @@ enum input_status
 input_skip(struct input *in, struct rmq_bytes *piece)
 {
 	piece->data = unread(in).data;
-	if (!(uses_splitter(in) ? skip_json(in, &piece->len) : skip_delimited(in, &piece->len)))
+	if (!(input_uses_splitter(in) ? skip_json(in, &piece->len) : skip_delimited(in, &piece->len)))
 		return in->error != 0 ? INPUT_FAILED : INPUT_MORE;
 	hand_out(in, piece->len, 0);
 	return INPUT_RECORD;
+}
+
+struct rmq_bytes
+input_buffered(const struct input *in)
+{
+	struct splitter_text text = unread(in);
+
+	return (struct rmq_bytes){ text.len, text.data };
 }
 
 struct rmq_bytes

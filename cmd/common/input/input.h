@@ -91,20 +91,15 @@ struct input_position input_position(const struct input *in);
 /* The line on which a record begins, or 0 if that is no longer known.  number: at most .records + 1. */
 uint64_t input_line(const struct input *in, uint64_t number);
 struct rmq_bytes input_delimiter(const struct input *in);	/* empty for a whole input */
+bool	input_uses_splitter(const struct input *in);	/* whether records end with their JSON objects */
 /* Drops what is buffered; the next bytes are those at this position. */
 void	input_restart(struct input *in, struct input_position position);
-/* Begins at this position, behind so many records.  false: errno tells why. */
-bool	input_seek(struct input *, struct input_position, uint64_t records);
-/*
- * After input_seek(): if the record before had no delimiter, skips the one that the file has gained since.  Returns
- * false if that record itself has grown.
- */
-bool	input_skip_late_delimiter(struct input *in);
 /* Continues this checksum of the bytes before the position with all that is read, until it exceeds its limit. */
 void	input_start_checksum(struct input *in, struct checksum before);
 struct checksum input_checksum(const struct input *in);	/* includes bytes that were not handed out yet */
 /* The next piece of a record that is too long or malformed.  INPUT_RECORD: it was the last, INPUT_MORE: it was not. */
 enum input_status input_skip(struct input *, struct rmq_bytes *piece);
+struct rmq_bytes input_buffered(const struct input *in);	/* the bytes that were read, but not handed out yet */
 /* Removes and returns the buffered bytes, whatever their delimiters, except for the last `keep' ones. */
 struct rmq_bytes input_take(struct input *in, size_t keep);
 void	input_read(struct input *);	/* once; blocks unless poll() said otherwise */

@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "input/input.h"
+#include "input/resume.h"
 
 enum { LIMIT = 1 << 20 };
 
