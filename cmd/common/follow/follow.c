@@ -144,10 +144,13 @@ follow_start(struct follow *f)
 	tracker_prune(&f->tracker, NULL);
 }
 
+/* NULs at the end of a file count as a partial record. */
 static bool
 has_partial_record(const struct follow *f, const struct generation *g)
 {
-	return g == f->current ? g->read_offset > f->in->end : g->file.open && g->read_offset > g->confirmed.offset;
+	if (g == f->current)
+		return g->read_offset > input_position(f->in).offset;
+	return g->file.open && g->read_offset > g->confirmed.offset;
 }
 
 static bool

@@ -85,13 +85,29 @@ consume(struct input *in, size_t len)
 }
 
 static void
-consume_json(struct input *in, size_t len)
+consume_lines(struct input *in, size_t len)
 {
 	const char *p = unread(in).data, *end = p + len;
 
 	for (; p < end && (p = memchr(p, '\n', (size_t)(end - p))) != NULL; p++)
 		in->lines++;
 	consume(in, len);
+}
+
+/* Consumes bytes between two records.  NULs count as padding for as long as nothing else is known to follow them. */
+static void
+skip_between(struct input *in, size_t len)
+{
+	struct splitter_text text = unread(in);
+	bool may_be_padding = len == text.len && !text.final;
+	size_t nuls = 0;
+
+	while (may_be_padding && nuls < len && text.data[len - 1 - nuls] == '\0')
+		nuls++;
+	if (!may_be_padding || nuls < len)
+		in->padding = 0;
+	in->padding += nuls;
+	consume_lines(in, len);
 }
 
 static void
@@ -102,7 +118,7 @@ hand_out(struct input *in, size_t len, size_t delimiter)
 	in->consecutive = in->record_line == in->lines ? in->consecutive + 1 : 0;
 	in->record_line = in->lines + 1;
 	if (input_uses_splitter(in)) {
-		consume_json(in, len + delimiter);
+		consume_lines(in, len + delimiter);
 		splitter_consumed(&in->splitter);
 	} else if (in->firstline != NULL) {
 		consume(in, len + delimiter);
@@ -198,7 +214,7 @@ find_json(struct input *in, struct found *f)
 	struct splitter_text text;
 
 	if (s->state == SPLITTER_BETWEEN)
-		consume_json(in, splitter_find_start(s, unread(in)));
+		skip_between(in, splitter_find_start(s, unread(in)));
 	text = unread(in);
 	if (s->state == SPLITTER_BETWEEN && text.final)
 		return s->in_array ? invalid(in, "it ends in the middle of a JSON array") : INPUT_END;
@@ -226,10 +242,7 @@ find_multiline(struct input *in, struct found *f)
 	return in->at_end ? INPUT_END : incomplete(in);
 }
 
-/*
- * Skips the NULs at the start of a line, and the line itself if it has nothing else.  Returns false if the next byte is
- * still unknown.  The last NUL then stays, so that even a later run can tell that line from an empty one.
- */
+/* Skips the NULs that begin a line, and the line if it has nothing else.  Returns false if the next byte is unknown. */
 static bool
 skip_nuls(struct input *in)
 {
@@ -239,17 +252,13 @@ skip_nuls(struct input *in)
 
 		while (n < text.len && text.data[n] == '\0')
 			n++;
-		if (n == 0)
+		if (n == 0 && in->padding == 0)
 			return true;
-		if (n == text.len && !text.final) {
-			consume(in, n - 1);
-			return false;
+		if (n == text.len) {
+			skip_between(in, n);
+			return text.final;
 		}
-		if (n < text.len && text.data[n] == '\n') {
-			n++;
-			in->lines++;
-		}
-		consume(in, n);
+		skip_between(in, text.data[n] == '\n' ? n + 1 : n);
 	}
 }
 
@@ -331,7 +340,7 @@ input_drop_partial(struct input *in)
 struct input_position
 input_position(const struct input *in)
 {
-	return (struct input_position){ in->end, in->lines, in->splitter.in_array };
+	return (struct input_position){ in->end - in->padding, in->lines, in->splitter.in_array };
 }
 
 uint64_t
@@ -355,7 +364,7 @@ input_restart(struct input *in, struct input_position position)
 	in->at_end = false;
 	in->start = in->end = position.offset;
 	in->lines = position.lines;
-	in->record_line = in->consecutive = 0;
+	in->record_line = in->consecutive = in->padding = 0;
 	in->splitter = (struct splitter){ .in_array = position.in_array };
 	in->multiline = (struct multiline){ 0 };
 }
@@ -381,7 +390,7 @@ skip_json(struct input *in, size_t *len)
 
 	*len = in->splitter.scanned;
 	if (!last) {
-		consume_json(in, *len);
+		consume_lines(in, *len);
 		splitter_consumed(&in->splitter);
 	}
 	return last;

@@ -66,6 +66,7 @@ struct input {
 	size_t		 searched;	/* bytes in front that have no delimiter left */
 	int		 error;		/* errno of the read that failed */
 	bool		 at_end;
+	uint64_t	 padding;	/* skipped NULs before .end that no other byte has followed yet */
 	struct splitter	 splitter;
 	struct multiline multiline;
 	bool		 sums;		/* see input_start_checksum() */
@@ -87,6 +88,7 @@ bool	input_flush(struct input *in);
 enum input_status input_next_buffered(struct input *in, struct rmq_bytes *record);
 /* After INPUT_MORE: calls input_flush(), drops the incomplete last line, and returns the offset of that line. */
 uint64_t input_drop_partial(struct input *in);
+/* It stays before skipped NULs until the input goes on or ends, since a log's writer may overwrite them with lines. */
 struct input_position input_position(const struct input *in);
 /* The line on which a record begins, or 0 if that is no longer known.  number: at most .records + 1. */
 uint64_t input_line(const struct input *in, uint64_t number);
