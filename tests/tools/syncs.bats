@@ -124,6 +124,31 @@ saved() { # FILE
 	[ "$(depth "$q")" = 2 ]
 }
 
+# bats test_tags=timing
+@test "a slow sync of the input does not use up the time for connecting, in a first run or a resumed one" {
+	for follow in '' --follow=once; do
+		for line in a b; do
+			echo "$line" >>"lines$follow"
+			run -0 traced -e inject=fdatasync:delay_enter=2500000 \
+				send -q "$q" -l -f "lines$follow" --checkpoint "state$follow" $follow --connect-timeout 2
+			[ -z "$output" ]
+			grep DELAYED ../trace
+		done
+	done
+	[ "$(depth "$q")" = 4 ]
+}
+
+@test "a resumed run syncs nothing if it has nothing to send, and still gives 69 without a broker" {
+	echo a >lines
+	for follow in '' --follow=once; do
+		send -q "$q" -l -f lines --checkpoint "state$follow" $follow
+		run -0 traced send -q "$q" -l -f lines --checkpoint "state$follow" $follow
+		[ -z "$(events)" ]
+		echo b >>lines
+		run -69 send "${offline[@]}" -q "$q" -l -f lines --checkpoint "state$follow" $follow
+	done
+}
+
 @test "a reject file and its name are synced before the checkpoint passes the record" {
 	echo a >lines
 	run -67 traced send -e amq.direct -r "$q" -l -f lines --on-error skip --reject-file rejects --checkpoint state

@@ -317,6 +317,17 @@ follow_is_at_end(const struct follow *f)
 }
 
 bool
+follow_has_unread(const struct follow *f)
+{
+	const struct generation *g;
+
+	TAILQ_FOREACH(g, &f->tracker.generations, link)
+		if (generation_has_unread(g))
+			return true;
+	return false;
+}
+
+bool
 follow_is_done(const struct follow *f)
 {
 	return f->done;
@@ -337,16 +348,23 @@ follow_is_saved(const struct follow *f)
 	return !f->tracker.changed;
 }
 
+void
+follow_sync(struct follow *f)
+{
+	struct generation *g;
+
+	TAILQ_FOREACH(g, &f->tracker.generations, link)
+		generation_sync(g);
+}
+
 bool
 follow_save(struct follow *f, struct state *state)
 {
-	struct generation *g;
 	char *text;
 	bool saved;
 	int error;
 
-	TAILQ_FOREACH(g, &f->tracker.generations, link)
-		generation_sync(g);
+	follow_sync(f);
 	text = snapshot_write(&f->tracker);
 	saved = text != NULL && state_save(state, text);
 	error = text != NULL ? errno : ENOMEM;

@@ -45,11 +45,13 @@ int	follow_fd(const struct follow *f);	/* descriptor to poll before the next fol
 int64_t	follow_time(const struct follow *f);	/* latest time for the next follow_step() */
 void	follow_notified(struct follow *f);	/* call when follow_fd() is readable */
 bool	follow_is_at_end(const struct follow *f);	/* whether the current file is read to its last known size */
+bool	follow_has_unread(const struct follow *f);	/* in any file of the log */
 bool	follow_is_done(const struct follow *f);	/* whether --follow=once has read everything */
 
 /* Records that the broker has confirmed everything before this position of the current file. */
 void	follow_confirm(struct follow *f, struct input_position position);
 bool	follow_is_saved(const struct follow *f);
+void	follow_sync(struct follow *f);	/* syncs the log's files that have changed; follow_save() does that too */
 /* Writes the checkpoint file.  Returns false and sets errno on failure. */
 bool	follow_save(struct follow *f, struct state *state);
 void	follow_close(struct follow *f);		/* f may be NULL */

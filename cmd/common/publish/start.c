@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The start of a sender: makes the plan, and then opens the input, the session and the files. */
+/* The start of a sender: makes the plan, and then opens the input, the files and the session. */
 
 #include <sys/stat.h>
 
@@ -131,10 +131,8 @@ if_missing(const char *path)
 static void
 open_files(struct sender *s, const struct publish_options *o)
 {
-	if (o->checkpoint != NULL || s->plan.follow) {
-		new_reject_file = if_missing(o->reject_file);
-		new_checkpoint = if_missing(o->checkpoint);
-	}
+	new_reject_file = if_missing(o->reject_file);
+	new_checkpoint = if_missing(o->checkpoint);
 	rejects_open(&s->rejects, o->reject_file, &s->in);
 	if (s->plan.follow) {
 		s->follow = follow_open(&s->in, input_options.follow == INPUT_FOLLOW_ONCE);
@@ -149,8 +147,7 @@ open_files(struct sender *s, const struct publish_options *o)
 	if (!ledger_start(&s->ledger, s->plan.target.route == ROUTE_YES, s->in.records, input_position(&s->in)) ||
 	    (input_options.json && !decode_start()))
 		tool_fail(EX_OSERR, "cannot keep messages: out of memory");
-	if (o->spool != NULL)
-		keep_start(o->spool);
+	track_sync_early(s);
 }
 
 int
@@ -165,7 +162,10 @@ start_sender(struct sender *s, const struct target *target, const char *default_
 	s->piped = s->plan.spool == NULL && input_is_pipe(&s->in);
 	shutdown_start(&s->shutdown, &s->plan, s->in.fd != -1 && s->input_size == 0);
 	sig = renewal_is_deferred() ? keep_await_password(s) : 0;
-	s->mq = open_session(&s->plan);
+	/* The time for connecting runs from the opening of the session, so the files' slow syncs come before that. */
 	open_files(s, &publish_options);
+	s->mq = open_session(&s->plan);
+	if (s->plan.spool != NULL)
+		keep_start(s->plan.spool);
 	return sig;
 }
