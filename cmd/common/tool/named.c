@@ -17,6 +17,10 @@
 
 enum { WAIT_MS = 1000, RETRY_MS = 20, MAX_DESCRIPTORS = 1024 };
 enum { APPEND = O_WRONLY | O_APPEND };
+enum { MAX_READERS = 8 };	/* more than any program has output files */
+
+static int readers[MAX_READERS];	/* the descriptors of named_reader() */
+static size_t reader_count;
 
 static bool
 is_same(const struct stat *a, const struct stat *b)
@@ -90,6 +94,42 @@ named_is_linked(int fd)
 	return fstat(fd, &file) == 0 && S_ISREG(file.st_mode) && !is_deleted(fd, &file);
 }
 
+int
+named_reader(const char *path)
+{
+	int fd;
+
+	for (size_t i = 0; i < reader_count; i++)
+		if (named_is_open(path, readers[i]))
+			return readers[i];
+	if (reader_count == MAX_READERS || (fd = trust_open(path, O_RDONLY, 0)) == -1)
+		return -1;
+	return readers[reader_count++] = fd;
+}
+
+static void
+close_reader(const struct stat *file)
+{
+	struct stat st;
+
+	for (size_t i = 0; i < reader_count; i++)
+		if (fstat(readers[i], &st) == 0 && is_same(&st, file)) {
+			close(readers[i]);
+			readers[i] = readers[--reader_count];
+			return;
+		}
+}
+
+/* Our own readers do not count, because nobody gets the file's content through them. */
+static bool
+can_be_read_back(int fd)
+{
+	for (size_t i = 0; i < reader_count; i++)
+		if (readers[i] == fd)
+			return false;
+	return (fcntl(fd, F_GETFL) & O_ACCMODE) != O_WRONLY;
+}
+
 bool
 named_is_lost(int fd)
 {
@@ -98,7 +138,7 @@ named_is_lost(int fd)
 	if (fstat(fd, &file) == -1 || !is_deleted(fd, &file))
 		return false;
 	for (int i = 0; i < MAX_DESCRIPTORS; i++)
-		if (fstat(i, &other) == 0 && is_same(&file, &other) && (fcntl(i, F_GETFL) & O_ACCMODE) != O_WRONLY)
+		if (fstat(i, &other) == 0 && is_same(&file, &other) && can_be_read_back(i))
 			return false;
 	return true;
 }
@@ -145,6 +185,7 @@ replace_descriptor(struct named_file *f, int flags)
 		return errno;
 	if (fstat(fd, &st) == 0 && S_ISREG(st.st_mode) && dup2(fd, f->fd) != -1) {
 		(void)fcntl(f->fd, F_SETFD, FD_CLOEXEC);
+		close_reader(&f->identity);
 		f->identity = st;
 		error = 0;
 	}

@@ -19,6 +19,11 @@ bool	named_is_open(const char *path, int fd);
 bool	named_is_linked(int fd);	/* whether fd is a regular file that has not been deleted */
 /* Whether the file is deleted and unreadable: unlike a temporary file, no descriptor of ours has it open to read. */
 bool	named_is_lost(int fd);
+/*
+ * Returns a descriptor that reads an output file, or -1.  It stays open until named_reopen() leaves that file, because
+ * any close() would release the process's POSIX locks on it, such as one that was inherited from lckdo(1).
+ */
+int	named_reader(const char *path);
 
 /* A file that is open for appending.  Only named.c changes these members. */
 struct named_file {

@@ -12,6 +12,7 @@
 
 #include "tool/disk.h"
 #include "tool/encoding.h"
+#include "tool/named.h"
 #include "tool/save.h"
 #include "tool/tool.h"
 #include "tool/trust.h"
@@ -166,13 +167,12 @@ save_last_byte(const char *path)
 	bool found;
 	int fd;
 
-	if (stat(path, &st) == -1 || !S_ISREG(st.st_mode) || (fd = trust_open(path, O_RDONLY, 0)) == -1)
+	if (stat(path, &st) == -1 || !S_ISREG(st.st_mode) || (fd = named_reader(path)) == -1)
 		return -1;
 	found = st.st_size > 0 && pread(fd, &last, 1, st.st_size - 1) == 1;
 	if (st.st_size == sizeof head && pread(fd, head, sizeof head, 0) == sizeof head &&
 	    encoding_bom_length(head, sizeof head) > 0)
 		found = false;	/* a byte order mark alone is no record */
-	close(fd);
 	return found ? last : -1;
 }
 
