@@ -110,6 +110,11 @@ void	 rmq_buffer_free(struct rmq_buffer *);
 
 struct rmq_bytes rmq_bytes(const char *);	/* of a C string; NULL gives "absent" */
 uint64_t rmq_hash(uint64_t seed, struct rmq_bytes bytes);	/* fast, and not for untrusted keys of a table */
+/*
+ * Apply this before you use only some bits of a hash, as for a table's index: the last bytes of a text leave many bits
+ * of rmq_hash() unchanged.  That function cannot change, because checkpoints and jobs' environments hold its values.
+ */
+uint64_t rmq_hash_mix(uint64_t hash);
 bool	 rmq_bytes_equal(struct rmq_bytes a, struct rmq_bytes b);	/* absent equals empty */
 bool	 rmq_bytes_contain(struct rmq_bytes, const char *);	/* the string, without its NUL; false if absent */
 #define RMQ_TEXT(bytes) (int)(bytes).len, (const char *)(bytes).data	/* for "%.*s" */

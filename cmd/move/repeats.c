@@ -11,7 +11,7 @@ enum { MIN_WORDS = 1 << 15, MAX_WORDS = 1 << 20, MESSAGES_PER_WORD = 2, BITS_PER
 static uint64_t *
 locate(const struct repeats *r, struct rmq_bytes text, uint64_t *mask)
 {
-	uint64_t hash = rmq_hash(0, text);
+	uint64_t hash = rmq_hash_mix(rmq_hash(0, text));
 
 	*mask = 0;
 	for (int i = 0; i < BITS_PER_MESSAGE; i++, hash /= 64)

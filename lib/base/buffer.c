@@ -102,3 +102,12 @@ rmq_hash(uint64_t seed, struct rmq_bytes bytes)
 	hash = (hash ^ word) * golden_ratio;
 	return hash ^ hash >> 32;
 }
+
+/* The finalizer of MurmurHash3. */
+uint64_t
+rmq_hash_mix(uint64_t hash)
+{
+	hash = (hash ^ hash >> 33) * UINT64_C(0xff51afd7ed558ccd);
+	hash = (hash ^ hash >> 33) * UINT64_C(0xc4ceb9fe1a85ec53);
+	return hash ^ hash >> 33;
+}

@@ -180,7 +180,7 @@ bool
 ledger_delivered(struct ledger *l, struct account *a, unsigned subscription, struct rmq_delivery *d)
 {
 	struct rmq_bytes headers = find_headers(d->properties);
-	uint64_t print = fingerprint(d, headers);
+	uint64_t print = rmq_hash_mix(fingerprint(d, headers));
 
 	if (l->end == l->size && !make_room(l))
 		return false;

@@ -55,6 +55,17 @@ addressed() { seq "$3" "$4" | send -l -q "$1" -H "to=$2"; } # QUEUE TO FIRST LAS
 	[[ $output == *'move: not done: the run may have left out messages'* ]]
 }
 
+@test "new messages that differ only in their last digits are not taken for returning ones" {
+	cat >judge <<-END
+		read -r word number
+		[ "\$number" = 420 ] || send -u '$AMQP_URL' -q '$q' --message-id none "\$word \$((number + 1))"
+	END
+	send -q "$q" --message-id none 'direct 381'
+	run -0 move -c 40 -W 60 --judge 'sh judge' "$q" "$t"
+	[ -z "$output" ]
+	bodies "$t" | cmp - <(seq -f 'direct %g' 381 420)
+}
+
 says() { [[ $output == *"move: "*"$1"* ]]; } # TEXT
 
 @test "each cause gets its line, and the first gives the status" {

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* The ledger knows a delivery that a lost connection owes, and one that comes again without a reason. */
+#include <stdio.h>
+
 #include "consumer/ledger.h"
 #include "peer.h"
 
@@ -149,6 +151,41 @@ only_a_first_ack_is_progress(void **state)
 	assert_true(ack_is_progress("held", true));
 }
 
+enum { SIMILAR = 100, MOST_COLLISIONS = 10 };
+
+static const char *
+similar_body(int number)
+{
+	static char body[32];
+
+	snprintf(body, sizeof body, "direct 3%02d", number);
+	return body;
+}
+
+static void
+bodies_that_differ_at_their_end_are_each_known_again(void **state)
+{
+	int repeated = 0;
+
+	(void)state;
+	for (int i = 0; i < SIMILAR; i++)
+		deliver(similar_body(i), false);
+	for (int i = 0; i < SIMILAR; i++)
+		repeated += deliver(similar_body(i), true);
+	assert_in_range(repeated, SIMILAR - MOST_COLLISIONS, SIMILAR);
+}
+
+static void
+bodies_that_differ_at_their_end_are_each_progress(void **state)
+{
+	int progress = 0;
+
+	(void)state;
+	for (int i = 0; i < SIMILAR; i++)
+		progress += ack_is_progress(similar_body(i), true);
+	assert_in_range(progress, SIMILAR - MOST_COLLISIONS, SIMILAR);
+}
+
 int
 main(void)
 {
@@ -158,6 +195,9 @@ main(void)
 		cmocka_unit_test_setup_teardown(a_requeue_a_loss_or_a_twin_explains_a_redelivery, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(an_interrupted_message_is_owed_once, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(only_a_first_ack_is_progress, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(bodies_that_differ_at_their_end_are_each_known_again, set_up,
+		    tear_down),
+		cmocka_unit_test_setup_teardown(bodies_that_differ_at_their_end_are_each_progress, set_up, tear_down),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

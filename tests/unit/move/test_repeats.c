@@ -6,7 +6,7 @@
 #include "move/repeats.h"
 #include "peer.h"
 
-enum { MESSAGES = 200000 };
+enum { MESSAGES = 200000, ARRIVALS = 3600 };
 
 static struct rmq_bytes
 body_of(int number)
@@ -47,10 +47,61 @@ test_false_positive_rate(void **state)
 	peer_close(&p);
 }
 
+enum text_kind { COUNTER, TIMESTAMP, JSON, TEXT_KINDS };
+
+/* The indent decides where the varying bytes lie in the words that are hashed. */
+static struct rmq_bytes
+text_of(enum text_kind kind, int indent, int number)
+{
+	static char text[80];
+
+	if (kind == COUNTER)
+		snprintf(text, sizeof text, "%*sdirect %d", indent, "", number);
+	else if (kind == TIMESTAMP)
+		snprintf(text, sizeof text, "%*s2026-01-31T10:%02d:%02d", indent, "", number / 60, number % 60);
+	else
+		snprintf(text, sizeof text, "%*s{\"shop\":%d,\"order\":%d}", indent, "", number / 100, number % 100);
+	return rmq_bytes(text);
+}
+
+/* Moves texts as they arrive in a source that was empty, and returns how many were taken for repeats. */
+static int
+count_mistaken(struct rmq *mq, enum text_kind kind, int indent)
+{
+	const struct rmq_properties none = { 0 };
+	struct repeats r = { 0 };
+	int mistaken = 0;
+
+	for (int i = 0; i < ARRIVALS; i++) {
+		struct rmq_bytes body = text_of(kind, indent, i);
+
+		mistaken += repeats_check(&r, mq, &(struct rmq_delivery){ .body = body, .properties = { 2, "\0" } });
+		repeats_remember(&r, &(struct rmq_message){ .body = body, .properties = &none });
+	}
+	repeats_free(&r);
+	return mistaken;
+}
+
+static void
+test_texts_that_differ_at_their_end(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	peer_open(&p, &(struct rmq_config){ 0 });
+	for (enum text_kind kind = COUNTER; kind < TEXT_KINDS; kind++)
+		for (int indent = 0; indent < 8; indent++)
+			assert_in_range(count_mistaken(p.mq, kind, indent), 0, 1);
+	peer_close(&p);
+}
+
 int
 main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(test_false_positive_rate) };
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_false_positive_rate),
+		cmocka_unit_test(test_texts_that_differ_at_their_end),
+	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
