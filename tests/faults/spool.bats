@@ -79,6 +79,9 @@ flush_until_done() { # USECS
 	await 10 is_alarmed
 	run -0 send --spool kept -r spool_full x
 	[[ $output == "send: saved the message in spool 'kept': cannot "*", the broker has blocked publishing: low on memory" ]]
+	echo y >body
+	run -0 timeout 30 send --spool of_file -e amq.fanout -f body
+	[[ $output == "send: saved the message in spool 'of_file': cannot "*" within 3 s, the broker has blocked publishing"* ]]
 	run spool flush -W 5 kept
 	[ "${#lines[@]}" -eq 1 ]
 	[[ $status == 69 || $status == 75 ]]

@@ -100,9 +100,33 @@ waiting() { find kept/new -type f | wc -l; }
 	[ "$(get_pika "$q-full")" = last ]
 }
 
+@test "-f FILE is one message, which is sent or saved like that of standard input" {
+	printf 'two\nlines\0\n' >body
+	run -0 send --spool kept --connect-timeout 60 -q "$q" -f body
+	[ -z "$output" ]
+	[ "$(waiting)" -eq 0 ]
+	run -0 send -u "$closed" --connect-timeout 1ms --spool kept -q "$q" -f body
+	[[ $output == "send: saved the message in spool 'kept': cannot connect to "* ]]
+	run -0 work-publish --spool kept -q "$q" -f body
+	[ "$(waiting)" -eq 2 ]
+	spool flush kept
+	cmp <(cat body body body) <(receive -q "$q" --until-empty --raw)
+}
+
+@test "-f FILE is not saved if it is missing, too long, split or followed" {
+	echo long >body
+	run -66 send --spool kept -q "$q" -f missing
+	run -65 send --spool kept -q "$q" -f body --max-message 2
+	for option in -l -J --follow; do
+		run -64 send --spool kept -q "$q" -f body "$option"
+		[[ $output == 'send: --spool needs a single message'* ]]
+	done
+	[ "$(waiting)" -eq 0 ]
+}
+
 @test "what would fail later too is no matter for a spool" {
 	run -64 send --spool kept -l </dev/null
-	[ "$output" = "send: --spool needs a single message, given as operands or as - for standard input; for lines, use --keep-trying instead, or append them to a file and use -l --follow -f FILE --checkpoint STATE (see send --help)" ]
+	[ "$output" = "send: --spool needs a single message, given as operands, as - for standard input or as -f FILE; for lines, use --keep-trying instead, or append them to a file and use -l --follow -f FILE --checkpoint STATE (see send --help)" ]
 	run -65 send --spool kept --max-message 2 -q "$q" long
 	run -67 send --spool kept --connect-timeout 60 -r "$q-nobody" x
 	[[ $output == "send: cannot deliver to queue '$q-nobody': there is no such queue"* ]]

@@ -82,7 +82,7 @@ load ../broker
 		send -K : -q x|--key-delimiter needs --exchange
 		send -K : -e x -J|--key-delimiter cannot be combined with --json
 		send -K : -e x -r k --delay 1|--key-delimiter cannot be combined with --delay or --at
-		send -K : -e x --spool saved|--spool needs a single message, given as operands or as - for standard input
+		send -K : -e x --spool saved|--spool needs a single message, given as operands, as - for standard input or as -f FILE
 		send -K : -e x -D :|--key-delimiter must differ from the delimiter between messages
 		send -K : -e x a:b|a message given as operands cannot be combined with --key-delimiter
 		work-publish -K :|unknown option -K

@@ -23,7 +23,7 @@ plan_conflict(const struct plan_facts *f)
 	if (o->spool != NULL && f->exclusive)
 		return "--exclusive cannot be combined with --spool: the queue is deleted at exit";
 	if (o->spool != NULL && !f->one_shot)
-		return "--spool needs a single message, given as operands or as - for standard input; "
+		return "--spool needs a single message, given as operands, as - for standard input or as -f FILE; "
 		    "for lines, use --keep-trying instead, or append them to a file and use "
 		    "-l --follow -f FILE --checkpoint STATE";
 	if (f->delayed && (f->target.exchange == NULL || f->target.routing_key == NULL))

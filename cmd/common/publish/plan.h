@@ -12,7 +12,7 @@ struct plan_facts {
 	struct input_options input;
 	struct target	 target;
 	enum route	 strict_route;	/* the value of --require-route, or ROUTE_YES without that option */
-	bool		 one_shot;	/* see source_is_one_shot() */
+	bool		 one_shot;	/* source_is_one_shot(), or a whole file with --spool */
 	bool		 delayed;	/* --delay or --at */
 	bool		 exclusive;	/* --exclusive */
 	bool		 delivery_limit;	/* --arg sets x-delivery-limit */

@@ -66,6 +66,15 @@ names_pipe(const char *file)
 	    (S_ISFIFO(st.st_mode) || S_ISSOCK(st.st_mode));
 }
 
+/* With a spool, -f FILE is a single message like - <FILE, and has that one's time limits. */
+static bool
+is_one_shot(void)
+{
+	bool is_whole_input = !input_options.lines && input_options.follow == INPUT_FOLLOW_NO;
+
+	return source_is_one_shot() || (publish_options.spool != NULL && is_whole_input);
+}
+
 static void
 make_plan(struct sender *s, const struct target *target)
 {
@@ -74,7 +83,7 @@ make_plan(struct sender *s, const struct target *target)
 		.input = input_options,
 		.target = *target,
 		.strict_route = route_wish(ROUTE_YES),
-		.one_shot = source_is_one_shot(),
+		.one_shot = is_one_shot(),
 		.delayed = due_later(),
 		.exclusive = declare_options.exclusive,
 		.delivery_limit = headers_have(declare_options.arguments, "x-delivery-limit"),
