@@ -92,7 +92,8 @@ void	movement_wake(struct movement *m, int64_t now, bool unread, size_t bytes_re
 
 /* Records bytes of a delivery, or of a `returned' message, that were read at this time. */
 void	movement_received(struct movement *m, int64_t read_at, bool returned);
-void	movement_caught_up(struct movement *m, int64_t now, bool in_message);	/* more input is needed */
+/* Call when all complete frames are parsed.  `in_message': the rest of a message or frame has yet to arrive. */
+void	movement_caught_up(struct movement *m, int64_t now, bool in_message);
 int64_t	movement_message_ended(struct movement *m);	/* returns how long the link took for it */
 int64_t	movement_capacity(const struct movement *m, int64_t round_trip_ms);	/* see struct rmq_progress */
 

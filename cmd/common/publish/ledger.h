@@ -26,7 +26,7 @@ struct send_ledger {
 
 struct totals {
 	uint64_t	 confirmed, returned, nacked, refused, in_doubt, unsent;	/* each record is in one */
-	uint64_t	 unroutable;	/* returned, unless that is no failure */
+	uint64_t	 unroutable;	/* equals `returned' if the run requires a route; otherwise 0 */
 	uint64_t	 failed;	/* unroutable, nacked or refused */
 	uint64_t	 undelivered;	/* failed, in doubt or unsent */
 	uint64_t	 attempted;	/* all but those that were only read */

@@ -15,7 +15,10 @@ struct notices {
 
 void	notices_exempt(struct notices *n, unsigned consumer);
 void	notices_delivered(struct notices *n, const struct rmq_delivery *d, const char *queue);
-/* Notes that a copy has failed, so that a requeue warns of the queue's unknown limit even if it is exempt. */
+/*
+ * Call when a message could not be copied to the end of its queue, so that it must be requeued instead.  Unless
+ * --delivery-limit was given, notices_requeued() then warns about that queue, even after notices_exempt().
+ */
 void	notices_suspect(struct notices *n, const char *queue);
 void	notices_requeued(struct notices *n);
 void	notices_copying(struct notices *n, const char *queue);
