@@ -55,7 +55,8 @@ static const struct opt options[] = {
 	    .min = 1, .max = INT64_MAX },
 	{ 0, "until-done", NULL, opt_flag, &limit_options.until_done, "stop when no job is left, retries included",
 	    .common = true },
-	{ 0, "until-eof", NULL, opt_flag, &until_eof, "like --until-done, but not before standard input has ended" },
+	{ 0, "until-eof", NULL, opt_flag, &until_eof, "like --until-done, but not before standard input has ended",
+	    .hint_if_late = true },
 	{ 0, "concurrency|parallel", .ours = "use --jobs" },
 	{ 0, "max-time", "SECS", opt_seconds, &limit_options.timeout, .ours = "--timeout" },
 	{ 0, "grace", "SECS", opt_seconds, &grace,
@@ -76,7 +77,7 @@ static const struct tool tool = {
 	.runs_operands = true,
 	.groups = { options, opt_binding, opt_turns, opt_fleet, opt_consumer, opt_work_input, opt_work_output,
 	    opt_policy, opt_work_limit, opt_delivery_limit, opt_declare_tap, opt_connect, NULL },
-	.examples = { "@ -q tasks -P 4 -- ./resize", "@ -q tasks --attempts 3 --until-done -- ./resize" },
+	.examples = { "@ -q tasks -P 4 --attempts 3 --until-done -- ./resize" },
 	.aliases = {
 		{ "rpc-serve", { "--reply" }, .example = "@ -q rpc_queue -- ./fib" },
 		{ "rpc-server", { "--reply" }, .example = "@ -q rpc_queue -- ./fib" },
@@ -127,7 +128,8 @@ check_options(void)
 {
 	declare_check();
 	if (content_is_given() && !reply && !pipeline_forwards())
-		tool_usage("-C, -E and -H describe replies or forwarded messages, so they need --reply or --forward");
+		tool_usage("-C, -E and -H describe replies or forwarded messages, so they need --reply or "
+		    "--forward QUEUE");
 	if (until_eof && isatty(STDIN_FILENO))
 		tool_usage("--until-eof waits for the end of a pipe, but standard input is a terminal; "
 		    "use --until-done");

@@ -7,6 +7,7 @@
 
 #include "connect/version.h"
 #include "output/progress.h"
+#include "tool/cmdline.h"
 #include "tool/plural.h"
 #include "tool/tool.h"
 #include "worker/backlog.h"
@@ -14,10 +15,23 @@
 
 enum { FIRST_SECOND_MS = 1000 };
 
+static void
+warn_of_ignored_input(const struct worker_queue *q)
+{
+	static bool warned;
+	const char *queue;
+
+	if (warned)
+		return;
+	warned = true;
+	queue = q->temporary ? "QUEUE" : cmdline_word(q->name);
+	tool_warn("warning: standard input has data, which is ignored; jobs come only from the queue, so pipe the data "
+	    "through work-publish -q %s -l, or give the worker that prints it --forward %s", queue, queue);
+}
+
 void
 until_read_input(struct worker *w)
 {
-	static bool warned;
 	char ignored[4096];
 	ssize_t n = read(STDIN_FILENO, ignored, sizeof ignored);
 
@@ -27,10 +41,8 @@ until_read_input(struct worker *w)
 	if (n == -1) {
 		tool_warn("cannot read standard input: %s", strerror(errno));
 		shutdown_request(&w->shutdown, SHUTDOWN_ERROR, EX_IOERR);
-	} else if (n > 0 && !warned) {
-		tool_warn("warning: standard input has data, which is ignored; jobs come only from the queue, so the "
-		    "previous stage needs --forward");
-		warned = true;
+	} else if (n > 0) {
+		warn_of_ignored_input(w->queues);
 	}
 }
 

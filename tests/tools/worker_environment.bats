@@ -91,7 +91,7 @@ teardown() { teardown_case; }
 	[ "$(jq -c '.properties | [.content_type, .content_encoding, .headers.n, .headers."x-exit-status"]' reply)" = \
 		'["application/json","utf-8",5,{"$int32":0}]' ]
 	run -64 worker -q "$queue" -C text/plain cat
-	[[ $output == *"-C, -E and -H describe replies or forwarded messages, so they need --reply or --forward"* ]]
+	[[ $output == *"-C, -E and -H describe replies or forwarded messages, so they need --reply or --forward QUEUE"* ]]
 }
 
 @test "a body has no added newline, so a read loop needs the manual's form" {

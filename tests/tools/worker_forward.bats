@@ -222,3 +222,31 @@ write_handler() { # WORDS-THAT-ANSWER
 	run -1 stage --until-done --attempts 1 --halt-after 2 -p 20 --resident --forward "$next" -- ./handler
 	[ "$(depth "$next") $(depth "$queue.dead")" = '10 10' ]
 }
+
+@test "-- or an option is not taken for the queue's name, unless it is attached" {
+	for option in --forward --forward-lines; do
+		for word in -- --until-eof --attempts=3 -P -P4; do
+			run -64 worker -q "$queue" --until-empty "$option" "$word" cat
+			[[ $output == "worker: $option: needs an argument before $word; is a variable empty?"* ]]
+		done
+	done
+	put a
+	run -0 stage --forward=-- -- cat
+	put b
+	run -0 stage --forward -results -- cat
+	[ "$(get_pika --)$(get_pika -results)" = ab ]
+}
+
+@test "the options of a stage among a command's arguments get a warning only on a terminal" {
+	declare_queue "$queue"
+	run -0 stage true --forward --forward-lines=x --until-eof
+	[ -z "$output" ]
+	run -0 stage true --forward --attempts
+	[[ $output == "worker: warning: '--attempts' is given to the command"* ]]
+	run -0 on_terminal "worker -q $queue --until-empty true --forward x"
+	[[ $output == *"'--forward' is given to the command"* ]]
+}
+
+@test "the short help shows --forward" {
+	worker --help | grep -q -e --forward=QUEUE
+}

@@ -186,19 +186,36 @@ redirect(struct parser *p, const struct opt *o, const char *name, size_t len)
 	return 0;
 }
 
-/* After an unset variable, as in "-o $FILE --peek", an option that protects messages would become the value. */
 static bool
-takes_safety_option(const struct parser *p, const struct opt *o, const char *value)
+is_safety_option(const struct parser *p, const char *value)
 {
 	static const char *const words[] = { "--peek", "--dry-run", "--if-empty", "--if-unused", NULL };
 	const struct opt *safety = NULL;
 
-	if (value == NULL || value != p->next[-1] || strcmp(o->arg, "TEXT") == 0)
-		return false;
 	for (const char *const *word = words; *word != NULL; word++)
 		if (strcmp(value, *word) == 0)
 			safety = find_long(p->groups, value + 2, strlen(value + 2));
 	return safety != NULL && safety->set != NULL;
+}
+
+/* A letter counts only alone or before a number, as in -P4, because a word such as "-results" may be a name. */
+static bool
+is_option_or_separator(const struct parser *p, const char *word)
+{
+	if (word[0] != '-' || word[1] == '\0')
+		return false;
+	if (word[1] == '-')
+		return word[2] == '\0' || find_long(p->groups, word + 2, strcspn(word + 2, "=")) != NULL;
+	return find_short(p->groups, word[1]) != NULL && strspn(word + 2, "0123456789") == strlen(word + 2);
+}
+
+/* After an unset variable, as in "-o $FILE --peek", the next option would become the value. */
+static bool
+lacks_value(const struct parser *p, const struct opt *o, const char *value)
+{
+	if (value == NULL || value != p->next[-1] || strcmp(o->arg, "TEXT") == 0)
+		return false;
+	return o->refuses_options ? is_option_or_separator(p, value) : is_safety_option(p, value);
 }
 
 /* spelled: by its long name. */
@@ -208,7 +225,7 @@ apply(struct parser *p, const struct opt *o, bool spelled, char *value)
 	const char *wrong, *shown = value != NULL ? value : "";
 	char letter[3] = { '-', (char)o->key };
 
-	if (takes_safety_option(p, o, value))
+	if (lacks_value(p, o, value))
 		return complain(p, "%s: needs an argument before %s; is a variable empty?", spelled ? label(o) : letter,
 		    value);
 	if (o->ignore_empty && *shown == '\0') {

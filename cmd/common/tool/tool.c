@@ -438,7 +438,16 @@ suggest_follow(char **late)
 	return true;
 }
 
-/* People write what they forgot at the end.  Many a command has a short option like ours, few have a long one. */
+/* True if one of our options may as well be that of the command.  Many have a short one like ours, few a long one. */
+static bool
+may_be_commands_option(const char *word)
+{
+	if (word[1] != '-')
+		return true;
+	return opt_find(self.groups, word + 2, strcspn(word + 2, "="))->hint_if_late && !tool_has_terminal();
+}
+
+/* People write what they forgot at the end. */
 static void
 check_late_options(char *argv[], int first)
 {
@@ -451,7 +460,7 @@ check_late_options(char *argv[], int first)
 		int len = (int)strcspn(*operand, "=");
 
 		if (!opt_is_option(self.groups, *operand) || opt_is_option(foreign, *operand) ||
-		    (runs && (*operand)[1] != '-'))
+		    (runs && may_be_commands_option(*operand)))
 			continue;
 		if (runs)
 			tool_warn("warning: '%.*s' is given to the command, not to %s: "
