@@ -26,6 +26,7 @@
 #include "worker/input_options.h"
 #include "worker/notify.h"
 #include "worker/outcome/content.h"
+#include "worker/outcome/derive.h"
 #include "worker/outcome/reply.h"
 #include "worker/output_options.h"
 #include "worker/pipeline.h"
@@ -130,6 +131,8 @@ check_options(void)
 	if (content_is_given() && !reply && !pipeline_forwards())
 		tool_usage("-C, -E and -H describe replies or forwarded messages, so they need --reply or "
 		    "--forward QUEUE");
+	if (derive_has_unset() && !pipeline_forwards())
+		tool_usage("--unset removes what a forwarded message inherits, so it needs --forward QUEUE");
 	if (until_eof && isatty(STDIN_FILENO))
 		tool_usage("--until-eof waits for the end of a pipe, but standard input is a terminal; "
 		    "use --until-done");

@@ -3,6 +3,7 @@
 #include "message/name.h"
 #include "tool/tool.h"
 #include "worker/outcome/content.h"
+#include "worker/outcome/derive.h"
 #include "worker/output_options.h"
 #include "worker/pipeline.h"
 
@@ -39,6 +40,9 @@ const struct opt opt_work_output[] = {
 	    "with --reply or --forward: encoding of the output, such as utf-8", .max = 255 },
 	{ 'H', "header", "NAME=VALUE", content_add_header, NULL,
 	    "with --reply or --forward: add a header; a string, or NAME:TYPE=VALUE", .many = true },
+	{ 0, "unset", "NAME", derive_add_unset, NULL,
+	    "with --forward: do not inherit this header or property; NAME can be a glob", .many = true,
+	    .refuses_options = true, .hint_if_late = true },
 	{ 0 }
 };
 

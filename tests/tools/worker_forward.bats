@@ -80,13 +80,38 @@ write_handler() { # WORDS-THAT-ANSWER
 	publish_pika '' "$queue" a '{"message_id": "m", "correlation_id": "c", "priority": 3, "reply_to": "r",
 		"content_type": "a/b", "content_encoding": "gzip", "type": "t", "app_id": "p", "expiration": "600000",
 		"timestamp": 5, "delivery_mode": 1, "headers": {"n": 5, "deep": {"l": [1]}, "k": "old", "x-mine": true,
-		"CC": ["elsewhere"], "x-death": [], "x-first-death-queue": "q", "x-attempt": 0, "x-origin-queue": "q"}}'
+		"CC": ["elsewhere"], "x-death": [], "x-first-death-queue": "q", "x-attempt": 0, "x-origin-queue": "q",
+		"x-amqp-1.0-properties": "p", "x-amqp-1.0-app-properties": "a", "x-received-from": [], "timestamp_in_ms": 5000}}'
 	TRACEPARENT=00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01 run -0 stage --forward "$next" -H k=new -- cat
 	receive -q "$next" -c 1 -J >message
 	[ "$(json 'sorted(it["properties"].pop("headers").items())' message)" = \
 		'[["deep", {"l": [{"$int32": 1}]}], ["k", "new"], ["n", {"$int32": 5}], ["x-mine", true]]' ]
 	[ "$(json 'sorted(p for p in it["properties"].items() if p[0] not in ("headers", "message_id"))' message)" = \
 		'[["correlation_id", "c"], ["delivery_mode", 2], ["priority", 3], ["reply_to", "r"]]' ]
+}
+
+@test "--unset removes inherited headers and properties, but nothing that the worker sets" {
+	work-publish -q "$queue" --message-id m --priority 3 --reply-to r \
+		-H compression=gzip -H trace-a=1 -H trace-b=2 -H k=old -H traced=yes a
+	run -0 stage --forward "$next" -H k=new -H timestamp_in_ms=1 -C a/b --unset compression --unset 'trace-*' --unset k \
+		--unset priority --unset correlation-id --unset content-type --unset delivery-mode --unset message-id -- cat
+	receive -q "$next" -c 1 -J >message
+	[ "$(json 'sorted(it["properties"]["headers"].items())' message)" = \
+		'[["k", "new"], ["timestamp_in_ms", "1"], ["traced", "yes"]]' ]
+	[ "$(json 'sorted(it["properties"]), it["properties"]["delivery_mode"]' message)" = \
+		'[["content_type", "delivery_mode", "headers", "message_id", "reply_to"], 2]' ]
+}
+
+@test "--unset needs --forward, and the name of one header or property" {
+	declare_queue "$queue"
+	run -64 stage --unset k -- cat
+	[[ $output == "worker: --unset removes what a forwarded message inherits, so it needs --forward QUEUE"* ]]
+	run -64 stage --forward "$next" --unset -- cat
+	run -64 stage --forward "$next" --unset '' -- cat
+	run -64 stage --forward "$next" --unset routing-key -- cat
+	[[ $output == *"not a header or property"* ]]
+	run -0 on_terminal "worker -q $queue --until-empty --forward $next --unset a,b -- cat"
+	[[ $output == *"--unset takes 'a,b' as one name"* ]]
 }
 
 @test "-C and -E describe the new message, and the input's id is its correlation-id by default" {
@@ -239,7 +264,7 @@ write_handler() { # WORDS-THAT-ANSWER
 
 @test "the options of a stage among a command's arguments get a warning only on a terminal" {
 	declare_queue "$queue"
-	run -0 stage true --forward --forward-lines=x --until-eof
+	run -0 stage true --forward --forward-lines=x --until-eof --unset
 	[ -z "$output" ]
 	run -0 stage true --forward --attempts
 	[[ $output == "worker: warning: '--attempts' is given to the command"* ]]

@@ -2,14 +2,65 @@
 /* See derive.h. */
 #include <sha256.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 
+#include "message/field.h"
+#include "tool/hint.h"
 #include "worker/outcome/content.h"
 #include "worker/outcome/derive.h"
 #include "worker/retry/compose.h"
 
 enum { PERSISTENT = 2, NUMBER_SIZE = 24 };
 
-/* Only the input's headers are filtered, so -H can set any name. */
+/* What a broker has noted about the input alone. */
+static const struct field broker_headers[] = {
+	{ .header = "x-amqp-1.0-*" },		/* before RabbitMQ 4.0, AMQP 1.0 clients would get the input's id */
+	{ .header = "x-received-from" },	/* federation would skip the brokers that the input has visited */
+	{ .header = "timestamp_in_ms" },	/* the broker keeps an existing one by default */
+};
+
+static struct field	*unset;
+static size_t		 nunset;
+
+const char *
+derive_add_unset(const struct opt *o, char *arg)
+{
+	struct field field, *more;
+	const char *wrong = field_find(&field, arg);
+
+	(void)o;
+	if (wrong != NULL)
+		return wrong;
+	if (!field_can_go(&field))
+		return "not a header or property";
+	if ((more = reallocarray(unset, nunset + 1, sizeof *more)) == NULL)
+		return opt_no_memory;
+	unset = more;
+	unset[nunset++] = field;
+	if (strchr(arg, ',') != NULL)
+		HINT_ONCE("warning: --unset takes '%s' as one name; to remove several, repeat the option", arg);
+	return NULL;
+}
+
+bool
+derive_has_unset(void)
+{
+	return nunset > 0;
+}
+
+static void
+remove_unwanted(struct rmq_properties *p, struct rmq_table *headers)
+{
+	rmq_table_scrub(headers);
+	compose_remove_headers(headers);
+	for (size_t i = 0; i < sizeof broker_headers / sizeof *broker_headers; i++)
+		field_remove(&broker_headers[i], p, headers);
+	for (size_t i = 0; i < nunset; i++)
+		field_remove(&unset[i], p, headers);
+}
+
+/* Only what comes from the input is filtered, so -H can set any name. */
 struct rmq_table *
 derive_properties(const struct rmq_properties *input, struct rmq_properties *p)
 {
@@ -17,16 +68,16 @@ derive_properties(const struct rmq_properties *input, struct rmq_properties *p)
 
 	if (inherited == NULL)
 		return NULL;
-	rmq_table_scrub(inherited);
-	compose_remove_headers(inherited);
 	*p = (struct rmq_properties){
-		.has = RMQ_HAS_DELIVERY_MODE | (input->has & RMQ_HAS_PRIORITY),
-		.delivery_mode = PERSISTENT,
+		.has = input->has & RMQ_HAS_PRIORITY,
 		.priority = input->priority,
 		.reply_to = input->reply_to,
 		.correlation_id = input->correlation_id.data != NULL ? input->correlation_id : input->message_id,
 		.headers = inherited,
 	};
+	remove_unwanted(p, inherited);
+	p->has |= RMQ_HAS_DELIVERY_MODE;
+	p->delivery_mode = PERSISTENT;
 	headers = content_apply(p);
 	if (rmq_table_count(headers) == 0)
 		p->headers = NULL;

@@ -3,7 +3,7 @@
  * derive - the properties of a forwarded message, from those of its job's input
  *
  * The message is persistent, and has what -C, -E and -H give.  It keeps the input's priority, reply-to and application
- * headers, and its correlation-id, or else its message-id as that.
+ * headers, and its correlation-id, or else its message-id as that.  --unset removes any of those that it keeps.
  *
  * Its message-id is a UUID of version 8, made of the first 16 bytes of a SHA-256.  That is taken over these fields,
  * each written as a netstring (https://cr.yp.to/proto/netstrings.txt), as in "5:hello,":
@@ -20,7 +20,11 @@
 #define DERIVE_H
 
 #include "message/uuid.h"
+#include "tool/opt.h"
 #include "worker/output/parts.h"
+
+opt_set	derive_add_unset;	/* for --unset */
+bool	derive_has_unset(void);
 
 /*
  * Fills in all properties but the message-id.  They borrow from `input', and from the returned table of headers, which
