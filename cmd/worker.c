@@ -32,6 +32,7 @@
 #include "worker/pipeline.h"
 #include "worker/retry/setup.h"
 #include "worker/turns.h"
+#include "worker/until.h"
 #include "worker/worker.h"
 
 static struct opt_list queues;
@@ -118,7 +119,8 @@ take_options(struct worker *w, char **command)
 	w->chats = w->command == NULL && (chat == CHAT_ALWAYS || (chat == CHAT_AUTO && isatty(STDOUT_FILENO)));
 	w->resident = work_input_options.resident;
 	w->replies_to = reply;
-	w->until_eof = w->input_open = until_eof;
+	w->until_eof = until_eof;
+	w->input_open = until_eof && until_input_is_readable();
 	limit_options.until_done |= until_eof;
 	w->finish.mode = limit_options.until_done ? FINISH_WHEN_DONE :
 	    limit_options.until_empty ? FINISH_WHEN_EMPTY : FINISH_NEVER;

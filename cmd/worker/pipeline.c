@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /* See pipeline.h. */
+#include <sys/stat.h>
+
+#include <inttypes.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "tool/plural.h"
 #include "tool/tool.h"
 #include "worker/outcome/forward.h"
 #include "worker/output_options.h"
@@ -92,4 +96,29 @@ pipeline_run(struct worker *w, int64_t now)
 	forward_send(&w->outcomes, now);
 	if (downstream_is_unavailable(&w->outcomes.downstream))
 		handle_unavailable(w);
+}
+
+/* A socket does not count, because that is what a service manager gives to a worker that is in no pipeline. */
+static bool
+writes_to_pipe(void)
+{
+	struct stat st;
+
+	return fstat(STDOUT_FILENO, &st) == 0 && S_ISFIFO(st.st_mode);
+}
+
+/* The broker's count leaves out the messages that other consumers hold. */
+void
+pipeline_warn_of_peers(const struct worker *w)
+{
+	bool is_stage = pipeline_forwards() || w->until_eof;
+	const struct worker_queue *q;
+
+	if (!is_stage || !writes_to_pipe())
+		return;
+	QUEUES_FOREACH(q, w)
+		if (q->others > 0)
+			tool_warn("warning: queue '%s' has %" PRIu32 " other consumer%s, whose jobs may still be "
+			    "running; the pipeline can end without their results", q->name, q->others,
+			    plural(q->others));
 }

@@ -20,5 +20,7 @@ bool	pipeline_forwards(void);
 void	pipeline_configure(struct worker *w);
 bool	pipeline_is_ready(const struct worker *w);	/* false until the downstream queue is declared */
 void	pipeline_run(struct worker *w, int64_t now);	/* call in each loop iteration, after jobs have ended */
+/* For a worker that ends because its queues are empty: warns if it is a stage that shares one of them. */
+void	pipeline_warn_of_peers(const struct worker *w);
 
 #endif

@@ -112,7 +112,10 @@ report_shows_progress(const struct worker *w)
 	return progress_beside_output() || (stop_is_planned(w) && passes_through && isatty(STDOUT_FILENO));
 }
 
-/* With --until-done, a job that will be retried is left, and has not failed yet. */
+/*
+ * With --until-done, a job that will be retried is left, and has not failed yet.  With --until-eof, the number of all
+ * jobs is unknown until the input has ended.
+ */
 void
 report_progress(const struct worker *w)
 {
@@ -132,7 +135,7 @@ report_progress(const struct worker *w)
 		{ left != -1 ? (uint64_t)left : runner_active(w->runner), left != -1 ? "left" : "running" } },
 	    .no_estimate = schedule_count(&w->schedule, TASK_RESTING) > 0 || backlog_retries(w) > 0,
 	    .at = ended,
-	    .size = left != -1 ? ended + (uint64_t)left : 0 });
+	    .size = left != -1 && !w->input_open ? ended + (uint64_t)left : 0 });
 }
 
 /* A job may have left the cursor inside a line.  A terminal's width of blanks wraps to the next line only then. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See until.h.  The queues are counted only while the worker has no task, as a task may still be requeued. */
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <string.h>
 #include <unistd.h>
@@ -11,9 +12,16 @@
 #include "tool/plural.h"
 #include "tool/tool.h"
 #include "worker/backlog.h"
+#include "worker/pipeline.h"
 #include "worker/until.h"
 
 enum { FIRST_SECOND_MS = 1000 };
+
+bool
+until_input_is_readable(void)
+{
+	return (fcntl(STDIN_FILENO, F_GETFL) & O_ACCMODE) != O_WRONLY;
+}
 
 static void
 warn_of_ignored_input(const struct worker_queue *q)
@@ -188,6 +196,7 @@ conclude(struct worker *w)
 	const struct worker_queue *q;
 
 	empty_warn_owed(&w->empty, &w->link);
+	pipeline_warn_of_peers(w);
 	shutdown_request(&w->shutdown, reasons[w->round_verdict], 0);
 	QUEUES_FOREACH(q, w)
 		if (w->finish.mode == FINISH_WHEN_EMPTY)

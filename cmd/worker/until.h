@@ -5,6 +5,7 @@
 
 #include "worker/worker.h"
 
+bool	until_input_is_readable(void);	/* false after nohup, which opens standard input for writing */
 void	until_read_input(struct worker *w);	/* call when standard input is readable while `input_open' is set */
 int64_t	until_deadline(const struct worker *w);	/* when the queues are next to be counted; -1: never */
 /* True if all known jobs are done, and the worker only waits in case a publisher sends more. */

@@ -61,6 +61,61 @@ write_stages() { # PAGE-THAT-FAILS
 	[ "$(cat log)" = ab ]
 }
 
+# bats test_tags=core
+@test "data on the input is not its end" {
+	put early
+	spawn w bash -c '{ echo data; until [ -e go ]; do sleep 0.05; done; } |
+		worker -q "$1" --until-eof -- sh -c "cat >>log; echo >>log"' - "$queue"
+	await_log 'standard input has data' w.err
+	await 10 has_run 1
+	declare_queue "$queue.clock"
+	run -0 worker -q "$queue.clock" --until-done -- true
+	run -0 worker -q "$queue.clock" --until-done -- true
+	put late
+	touch go
+	expect_status 0 w
+	[ "$(xargs <log)" = 'early late' ]
+}
+
+@test "an input that is closed, or open only for writing as after nohup, has ended" {
+	put a
+	run -0 worker -q "$queue" --until-eof -W 60 -- cat 0>/dev/null
+	[ "$output" = a ]
+	put b
+	run -0 bash -c 'worker -q "$1" --until-eof -W 60 -- cat <&-' - "$queue"
+	[ "$output" = b ]
+	put c
+	run -0 worker -q "$queue" --until-eof -W 60 -- cat 0> >(cat)
+	[ "$output" = c ]
+}
+
+@test "a stage that ends into a pipe warns if its queue has another consumer" {
+	local warning="worker: warning: queue '$queue' has 1 other consumer, whose jobs may still be running; the pipeline can end without their results"
+	into_pipe() { worker -q "$queue" "$@" -- cat </dev/null 2>&1 | cat; }
+	declare_queue "$queue.next"
+	put a b c
+	[ -z "$(into_pipe --until-eof --forward "$queue.next")" ]
+	put long
+	spawn other worker -q "$queue" -- sh -c 'echo ran >>log; until [ -e go ]; do sleep 0.05; done'
+	await 10 has_run 1
+	[ "$(into_pipe --until-eof --forward "$queue.next")" = "$warning" ]
+	[ "$(into_pipe --until-done --forward "$queue.next")" = "$warning" ]
+	[ "$(into_pipe --until-eof)" = "$warning" ]
+	[ -z "$(into_pipe --until-done)" ]
+	worker -q "$queue" --until-eof --forward "$queue.next" -- cat </dev/null >file 2>&1
+	[ ! -s file ]
+}
+
+@test "the progress line has no percentage until the input has ended" {
+	put quick long
+	printf '#!/bin/sh\n[ "$(cat)" = quick ] || until [ -e go ]; do sleep 0.05; done\n' | install /dev/stdin job
+	spawn_terminal w "until [ -e eof ]; do sleep 0.05; done | worker -q $queue --until-eof -- ./job >file"
+	await_log '1 done, .*1 left' w.out
+	run -1 grep % w.out
+	touch eof
+	await_log '1 done, 50 %' w.out
+}
+
 @test "the totals name the stage's queue" {
 	put a
 	run -0 worker -v -q "$queue" --until-eof -- true </dev/null
