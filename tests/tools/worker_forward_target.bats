@@ -155,6 +155,48 @@ fill_target() {
 }
 
 # bats test_tags=slow
+@test "an unavailable target gets one warning for each cause" {
+	fill_target
+	put a
+	spawn_stage -c 1
+	await_log "it rejects messages, and may be full; $unavailable" w.err
+	drop "$next"
+	await_log "it does not exist, or its node is down; $unavailable" w.err
+	sleep 4 # twice the pause between two warnings
+	declare_queue "$next"
+	expect_status 0 w
+	[ "$(grep -c "$unavailable" w.err)" -eq 2 ]
+}
+
+# bats test_tags=core
+@test "one confirm makes the target available again, although more lines are waiting" {
+	fill_target
+	put 3
+	spawn w worker -q "$queue" --forward-lines "$next" -c 1 -I {} -- seq {}
+	await_log "$unavailable" w.err
+	[ "$(get_pika "$next")" = filler ]
+	await_log "forwarding to queue '$next' has resumed" w.err
+	[ "$(receive -q "$next" -c 3 -W 60 | sort | xargs)" = '1 2 3' ]
+	expect_status 0 w
+}
+
+# bats test_tags=core
+@test "a job that ends after the target was refused is requeued without a wait for --grace" {
+	put quick long
+	declare_queue "$next"
+	restrict '' '' '.*'
+	export guest_url=$url # for teardown
+	spawn w worker -u "$url" -q "$queue" --forward "$next" -P 2 --grace 1h -I {} -- sh -c 'echo "$1" | tee -a log
+		until [ -e go ] || [ -e "$1.go" ]; do sleep 0.05; done' sh {}
+	await 10 has_run 2
+	touch quick.go
+	await_log "cannot forward to queue '$next': cannot publish: " w.err
+	touch go
+	expect_status 77 w
+	await_depth 10 2 "$queue"
+}
+
+# bats test_tags=slow
 @test "after a reconnect, a deleted target is created again, and the held output goes there without another run" {
 	need_control ctl
 	declare_queue "$next"

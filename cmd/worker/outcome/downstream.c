@@ -77,7 +77,7 @@ downstream_next(struct downstream *d, struct outbox_event *e, int64_t now)
 	if (e->type == OUTBOX_CONFIRMED) {
 		d->confirm_ms = MIN(now - e->submitted_at, d->has_confirmed ? d->confirm_ms : MAX_CONFIRM_MS);
 		d->has_confirmed = true;
-		d->waiting_since = now;
+		d->waiting_since = now;	/* a confirm is progress */
 		d->failure[0] = '\0';
 	} else if (e->type == OUTBOX_UNROUTABLE) {
 		pause_after(d, "it does not exist, or its node is down", now);
@@ -184,15 +184,40 @@ is_overdue(struct downstream *d, int64_t now)
 }
 
 static void
-report_availability(const struct downstream *d)
+warn_of_trouble(struct downstream *d, int64_t pause_ms, int64_t now)
 {
 	const char *trouble = downstream_trouble(d);
 
-	if (d->unavailable)
-		tool_warn("cannot forward to queue '%s': %s; starting no job until it takes messages", d->queue,
-		    *trouble != '\0' ? trouble : "the broker does not answer");
-	else
-		tool_warn("forwarding to queue '%s' has resumed", d->queue);
+	tool_warn("cannot forward to queue '%s': %s; starting no job until it takes messages", d->queue,
+	    *trouble != '\0' ? trouble : "the broker does not answer");
+	strlcpy(d->warning.trouble, trouble, sizeof d->warning.trouble);
+	d->warning.at = now;
+	d->warning.pause_ms = pause_ms;
+}
+
+static bool
+has_new_trouble(const struct downstream *d)
+{
+	const char *trouble = downstream_trouble(d);
+
+	return *trouble != '\0' && strncmp(trouble, d->warning.trouble, sizeof d->warning.trouble - 1) != 0;
+}
+
+/* The pause between warnings doubles, so that causes that alternate, as those of two hosts can, do not fill the log. */
+static void
+update_availability(struct downstream *d, int64_t now)
+{
+	bool was_unavailable = d->unavailable;
+
+	d->unavailable = is_overdue(d, now);
+	if (!d->unavailable) {
+		if (was_unavailable)
+			tool_warn("forwarding to queue '%s' has resumed", d->queue);
+	} else if (!was_unavailable) {
+		warn_of_trouble(d, PAUSE_MS, now);
+	} else if (has_new_trouble(d) && now >= d->warning.at + d->warning.pause_ms) {
+		warn_of_trouble(d, 2 * d->warning.pause_ms, now);
+	}
 }
 
 void
@@ -207,10 +232,7 @@ downstream_watch(struct downstream *d, bool awaited, bool backlog, int64_t now)
 		d->waiting_since = 0;
 	else if (d->waiting_since == 0)
 		d->waiting_since = now;
-	if (is_overdue(d, now) != d->unavailable) {
-		d->unavailable = !d->unavailable;
-		report_availability(d);
-	}
+	update_availability(d, now);
 }
 
 /* While the queue is unavailable, the worker also looks periodically whether the next stage has died. */

@@ -27,6 +27,10 @@ struct downstream {
 	int64_t		 resume_at;	/* the end of the pause; 0: there is none */
 	int64_t		 confirm_ms;
 	char		 failure[600];	/* why a message has failed since the last confirm; "": none has */
+	struct {
+		char	 trouble[600];
+		int64_t	 at, pause_ms;	/* when it was given, and the least time until the next one */
+	} warning;			/* the last one that the queue is unavailable */
 };
 
 void	downstream_init(struct downstream *d, const char *queue);
@@ -43,7 +47,8 @@ bool	downstream_submit(struct downstream *d, const struct rmq_properties *proper
 	    struct rmq_error *error);
 /*
  * Call in each loop iteration.  `awaited' says that some output is unconfirmed, and `backlog' that downstream_ready()
- * has kept some from being submitted.  Warns when the queue becomes unavailable, and when that ends.
+ * has kept some from being submitted.  Warns when the queue becomes unavailable, when the cause of that
+ * changes, and when it ends.
  */
 void	downstream_watch(struct downstream *d, bool awaited, bool backlog, int64_t now);
 
