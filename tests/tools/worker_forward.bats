@@ -275,3 +275,24 @@ write_handler() { # WORDS-THAT-ANSWER
 @test "the short help shows --forward" {
 	worker --help | grep -q -e --forward=QUEUE
 }
+
+@test "--halt-after counts refused outputs, but not a job's own status 65" {
+	job=(-I {} -- sh -c 'case $1 in big*) truncate -s 129M /dev/stdout ;; fine*) echo "$1" ;; *) exit "$1" ;; esac' sh {})
+	put big1 fine big2 65 65
+	run -1 stage --until-done --attempts 1 --halt-after 2 -p 1 --forward "$next" "${job[@]}"
+	put big3 1 big4 fine
+	run -75 stage --until-done --attempts 1 --halt-after 3 -p 1 --forward "$next" "${job[@]}"
+	[[ $output == *"3 different messages failed in a row: stopping (--halt-after)"* ]]
+	[ "$(bodies)" = fine ]
+}
+
+@test "the totals count the jobs that forwarded nothing" {
+	declare_queue "$next"
+	job=(-I {} -- sh -c 'case $1 in text) echo a ;; blank) echo ;; dropped) echo a; exit 1 ;; esac' sh {})
+	put text silent blank dropped
+	run -0 stage -v --exit-map 1=ack --forward-lines "$next" "${job[@]}"
+	[ "${lines[-1]}" = 'worker: 4 jobs succeeded, 0 given up; 3 forwarded nothing' ]
+	put text blank
+	run -0 stage -v --forward "$next" "${job[@]}"
+	[ "${lines[-1]}" = 'worker: 2 jobs succeeded, 0 given up' ]
+}

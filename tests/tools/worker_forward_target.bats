@@ -284,3 +284,20 @@ limit_messages() { # BYTES
 	[[ $output == *"cannot forward its output: PRECONDITION_FAILED"*"; it goes to '$queue.dead'"* ]]
 	[ "$(bodies) $(get_pika "$queue.dead")" = 'first first big' ]
 }
+
+# bats test_tags=harm
+@test "--halt-after counts the outputs that the broker refuses, unless a confirmed one is between them" {
+	need_control ctl
+	limit=$("$broker" ctl eval 'application:get_env(rabbit, max_message_size, 0).')
+	limit_messages 1000
+	halting=(--until-done --attempts 1 --halt-after 3 -p 20 -- sh -c 'printf "%0$(cat)d" 0')
+	put 2001 2002 1 2003 2004 2 2005 2006
+	run stage "${halting[@]}"
+	mixed=$status
+	seq 2001 2040 | work-publish -q "$queue" -l
+	run stage "${halting[@]}"
+	limit_messages "$limit"
+	[ "$mixed $status" = '1 75' ]
+	[[ $output == *"3 different messages failed in a row: stopping (--halt-after)"* ]]
+	[ "$(depth "$queue")" -gt 0 ]
+}

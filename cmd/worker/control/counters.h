@@ -11,6 +11,7 @@ struct counters {
 	int64_t		 max_started;	/* --max-jobs; 0: no limit */
 	int64_t		 taken;		/* messages accepted, less those lost with a connection or requeued unstarted */
 	int64_t		 started, succeeded, failed;
+	int64_t		 without_output;	/* with --forward: jobs that succeeded and forwarded nothing */
 	int64_t		 active_at;	/* when a message last arrived, or its handling last advanced */
 };
 

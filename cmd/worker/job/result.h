@@ -34,6 +34,7 @@ struct result {
 	int			 code;
 	enum result_reason	 reason;
 	int			 error;		/* the errno value of REASON_OUTPUT_CUT */
+	bool			 output_refused;	/* the status is 65 because the output cannot be forwarded */
 };
 
 struct result	result_of_wait(int wait_status, enum result_reason reason);

@@ -72,18 +72,34 @@ open_breaker(struct breaker *b, int64_t now)
 	cool_down(b, FIRST_COOLDOWN_MS, now);
 }
 
+/* A message that is known to be hopeless is no sign of an outage.  A refused output is one for --halt-after. */
+static bool
+blames_message(const struct task *t)
+{
+	if (t->result.output_refused && policy_options.halt_after > 0)
+		return false;
+	return t->failure.reason != NULL;
+}
+
+static enum breaker_event
+count_towards_halt(struct breaker *b, const struct task *t)
+{
+	unsigned before = b->count;
+
+	if (!is_first_attempt(t))
+		return BREAKER_UNCHANGED;
+	b->since_ack += count_message(b, t->message) - before;
+	return b->count >= policy_options.halt_after ? BREAKER_HALTED : BREAKER_UNCHANGED;
+}
+
 enum breaker_event
 breaker_failed(struct breaker *b, const struct task *t, bool later, int64_t now)
 {
 	b->uncounted++;
-	/* A message that is known to be hopeless is no sign of an outage, and a batch counts only once. */
-	if (t->failure.reason != NULL || t->state == TASK_JOINED)
+	if (blames_message(t) || t->state == TASK_JOINED)	/* a batch counts only once */
 		return BREAKER_UNCHANGED;
-	if (policy_options.halt_after > 0) {
-		if (is_first_attempt(t) && count_message(b, t->message) >= policy_options.halt_after)
-			return BREAKER_HALTED;
-		return BREAKER_UNCHANGED;
-	}
+	if (policy_options.halt_after > 0)
+		return count_towards_halt(b, t);
 	if (later)
 		return BREAKER_UNCHANGED;
 	if (b->open) {
@@ -102,6 +118,18 @@ breaker_failed(struct breaker *b, const struct task *t, bool later, int64_t now)
 		return BREAKER_OPENED;
 	}
 	return BREAKER_UNCHANGED;
+}
+
+void
+breaker_acknowledged(struct breaker *b)
+{
+	b->since_ack = 0;
+}
+
+bool
+breaker_halts_since_ack(const struct breaker *b)
+{
+	return policy_options.halt_after > 0 && b->since_ack >= policy_options.halt_after;
 }
 
 bool

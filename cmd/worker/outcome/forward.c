@@ -32,7 +32,7 @@ would_repeat_forever(const struct task *t, enum exit_action action)
 void
 forward_refuse(struct outcomes *o, struct task *t, const char *cause)
 {
-	const struct result refused = { .kind = RESULT_EXITED, .code = EX_DATAERR };
+	const struct result refused = { .kind = RESULT_EXITED, .code = EX_DATAERR, .output_refused = true };
 	enum exit_action action = exit_map_action(refused);
 	char why[600];
 
@@ -70,21 +70,28 @@ warn_of_dropped_output(const struct task *t)
 	warned = true;
 }
 
+static void
+count_without_output(struct outcomes *o, const struct task *t)
+{
+	for (const struct task *member = t; member != NULL; member = member->joined)
+		o->counters->without_output++;
+}
+
 bool
 forward_begin(struct outcomes *o, struct task *t)
 {
 	bool has_output = job_output_has_file(&t->output) ? job_output_size(&t->output) != 0 : t->output.text.len > 0;
 
-	if (t->result.code != 0) {
-		if (has_output)
-			warn_of_dropped_output(t);
-		return false;
-	}
-	if (!has_output && !o->forward.by_line)
-		HINT_ONCE("%s: no output; such jobs are acknowledged, and forward nothing", task_called(t));
-	if (has_output)
+	if (t->result.code == 0 && has_output) {
 		schedule_move(o->schedule, t, TASK_FORWARDING);
-	return has_output;
+		return true;
+	}
+	if (has_output)
+		warn_of_dropped_output(t);
+	else if (t->result.code == 0 && !o->forward.by_line)
+		HINT_ONCE("%s: no output; such jobs are acknowledged, and forward nothing", task_called(t));
+	count_without_output(o, t);
+	return false;
 }
 
 /* An error of this machine is no fault of the job. */
@@ -210,12 +217,14 @@ send_output(struct outcomes *o, struct task *t, int64_t now)
 
 	if (!downstream_ready(&o->downstream, now))
 		return false;
-	if (!load_output(&o->forward, t, &error) || !submit_parts(o, t, now, &error))
+	if (!load_output(&o->forward, t, &error) || !submit_parts(o, t, now, &error)) {
 		on_error(o, t, &error);
-	else if (has_part_to_send(t))
+	} else if (has_part_to_send(t)) {
 		return false;
-	else
-		succeed_if_confirmed(o, t);	/* an output of empty lines has no part */
+	} else if (!parts_in_flight(t->output.parts)) {	/* an output of empty lines has no part */
+		count_without_output(o, t);
+		outcome_succeeded(o, t);
+	}
 	return true;
 }
 

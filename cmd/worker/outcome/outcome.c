@@ -63,7 +63,10 @@ acknowledge(struct outcomes *o, const struct task *t, bool succeeded)
 		o->counters->succeeded++;
 		recount_acked(&o->recount, t->message);
 	}
-	if (succeeded && t->result.kind != RESULT_NONE && !t->forwards)
+	if (!succeeded || t->result.kind == RESULT_NONE)
+		return;
+	breaker_acknowledged(&o->breaker);
+	if (!t->forwards)
 		outcome_note_success(o);
 }
 
