@@ -79,6 +79,8 @@ on_lost(struct worker *w, const struct rmq_event *e)
 	until_lost(w, e);
 	if (!e->taken_back)
 		schedule_mark_disconnected(&w->schedule);
+	if (!e->taken_back || cancelled)
+		finished_forget_anonymous(&w->outcomes.finished, &w->schedule);
 	w->taken_back_at = e->taken_back ? rmq_now() : 0;
 	w->hold_timed_out = e->taken_back && admission_suspended(&w->admission);
 	if (closing && w->counters.taken == 0) {

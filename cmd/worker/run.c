@@ -91,8 +91,7 @@ look_at(const struct worker *w, struct task *t, const struct rmq_delivery *d, co
 	t->message = policy_name(d, p) + d->consumer;
 	t->has_id = p->message_id.len > 0;
 	name_task(t, t->has_id ? p->message_id : d->routing_key);
-	if (t->has_id || (w->replies_to && p->reply_to.len > 0))
-		t->content = policy_content(d, p);
+	t->content = finished_content(t, d, p, w->replies_to && p->reply_to.len > 0);
 	t->attempt = run_attempts_before(p->headers) + 1;
 }
 

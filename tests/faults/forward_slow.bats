@@ -57,13 +57,45 @@ finish() {
 	[ "$(receive -q "$q.next" --until-empty)" = task ]
 }
 
-@test "a job without an id that outlasts the consumer timeout is still forwarded" {
-	publish_pika '' "$q" task
-	start_stage
+@test "a job without an id that outlasts the consumer timeout is forwarded once, and so is an equal one" {
+	for _ in 1 2; do publish_pika '' "$q" task '{"headers": {"z": 1, "a": 2}}'; done
+	start_stage --prefetch 2
 	await_timeout
 	touch go
 	finish
-	[ "$(receive -q "$q.next" --until-empty | uniq)" = task ]
+	[ "$(xargs <runs)" = 'task task' ]
+	[ "$(receive -q "$q.next" --until-empty | xargs)" = 'task task' ]
+}
+
+@test "a job without an id that comes back while it runs is not started again" {
+	publish_pika '' "$q" task
+	start_stage -P 2
+	await 60 eval '[ "$(grep -c "broker requeued the" stage.err)" -ge 2 ]'
+	touch go
+	finish
+	[ "$(<runs)" = task ]
+	[ "$(receive -q "$q.next" --until-empty)" = task ]
+}
+
+@test "a job without an id is not taken for one that differs only in a header" {
+	for n in 1 2; do publish_pika '' "$q" task "{\"headers\": {\"n\": $n}}"; done
+	start_stage --prefetch 2
+	await_timeout
+	[ "$(receive -q "$q" -c 1 -F '%{header:n}')" = 1 ]
+	touch go
+	finish
+	[ "$(receive -q "$q.next" --until-empty -F '%{header:n}\n' | xargs)" = '1 2' ]
+}
+
+@test "a job without an id runs again after a lost connection, even if the consumer timeout came first" {
+	publish_pika '' "$q" task
+	start_stage
+	await_timeout
+	"$broker" ctl close_all_connections -p "$VHOST" test
+	await_log 'reconnected after' stage.err
+	touch go
+	finish
+	[ "$(xargs <runs)" = 'task task' ]
 }
 
 @test "a target that stays full beyond the consumer timeout makes no job run twice or fail" {

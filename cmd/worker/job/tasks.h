@@ -93,7 +93,7 @@ struct task {
 	bool			 timed_out;	/* redelivered after the consumer timeout of a suspended worker */
 	int64_t			 since;		/* when it was taken */
 	uint64_t		 message;	/* its policy_name() */
-	uint64_t		 content;	/* its policy_content(); 0: it has no id, and is no request */
+	uint64_t		 content;	/* its finished_content(); 0: a redelivery is not recognised */
 	bool			 has_id;
 	uint64_t		 fingerprint;	/* for retry/departures.h */
 	char			 label[TASK_LABEL];	/* its id, or else its routing key */

@@ -7,6 +7,10 @@
  * without an id is not remembered, for another one may say the same, unless it is
  * a request, which is also known by its reply-to and correlation-id.  Each is
  * forgotten when it has come, or when as many others have been added as there are places.
+ *
+ * A job that forwards and has no id is known by its content alone, or one that always outlasts the consumer timeout
+ * would be forwarded without end.  That holds only for what this timeout took back, as those messages are sure to come
+ * again.  After a lost connection, an equal job could come in the place of one whose ack did arrive.
  */
 #ifndef FINISHED_H
 #define FINISHED_H
@@ -15,12 +19,13 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "worker/job/tasks.h"
+#include "worker/schedule/schedule.h"
 
 struct finished {
 	struct finished_place {
 		uint64_t	 content;	/* 0: nothing is here */
 		bool		 succeeded;	/* its command; else a copy of it is where failed messages go */
+		bool		 anonymous;	/* a job that forwards, and has no id */
 		const struct worker_queue *queue;
 		char		 id[TASK_LABEL];
 	} *memory;			/* NULL: nothing was added yet */
@@ -31,5 +36,11 @@ struct finished {
 
 void	finished_add(struct finished *, const struct task *, bool succeeded);	/* unless its content is 0 */
 bool	finished_take(struct finished *, const struct task *, bool *succeeded);	/* it was there, and is there no more */
+
+/* Returns the value for t->content, which a redelivery repeats; 0 if the message must not be recognised. */
+uint64_t finished_content(const struct task *t, const struct rmq_delivery *d, const struct rmq_properties *p,
+	    bool is_request);
+/* Forgets the forwarding jobs without an id, running or finished.  Call it at each loss but a consumer timeout. */
+void	finished_forget_anonymous(struct finished *f, struct schedule *s);
 
 #endif
