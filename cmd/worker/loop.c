@@ -244,6 +244,7 @@ take_turn(struct worker *w)
 	until_run(w, now);
 	backlog_run(w, now);
 	stall_run(w, now);
+	skipped_run(&w->outcomes.skipped, now);
 	joblog_flush(&w->outcomes.log, true);
 	report_health(w);
 	notify_alive(now);
@@ -342,6 +343,7 @@ worker_run(struct worker *w)
 	while (take_turn(w))
 		wait_for_more(w);
 	progress_clear();
+	skipped_flush(&w->outcomes.skipped);
 	wait_for_handlers(w);
 	not_copied = unsettled_errors(w->unsettled).not_copied;
 	close_worker(w);

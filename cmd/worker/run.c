@@ -132,8 +132,7 @@ known(struct worker *w, struct task *t, const struct rmq_delivery *d)
 	if (!noted && (!d->redelivered || t->content == 0))
 		return false;
 	if (noted || finished_take(&w->outcomes.finished, t, &succeeded)) {
-		tool_warn("%s %s; acknowledged without running it", task_called(t),
-		    noted ? "is recorded as done (--once)" : "was redelivered after its job ended");
+		skipped_report(&w->outcomes.skipped, t, noted, d->redelivered);
 		outcome_dispose(&w->outcomes, t, succeeded ? FATE_SUCCEEDED : FATE_ACK);
 		return true;
 	}

@@ -196,7 +196,8 @@ note='paste -s -d " " >>log'
 	"$broker" ctl close_all_connections --vhost "$VHOST" bye
 	await_log "the messages of running commands will be delivered again" w.err 30
 	touch go
-	await 30 eval '[ "$(grep -c "was redelivered after its job ended; acknowledged without running it" w.err)" -eq 300 ]'
+	await_log '^worker: 297 more messages were redelivered after the job had ended; acknowledged without a run$' w.err
+	[ "$(grep -c "was redelivered after its job ended; acknowledged without running it" w.err)" -eq 3 ]
 	kill -TERM "$w_pid"
 	expect_status 0 w 30
 	lines_are 300 log

@@ -23,6 +23,7 @@
 #include "worker/outcome/finished.h"
 #include "worker/outcome/once.h"
 #include "worker/outcome/recount.h"
+#include "worker/outcome/skipped.h"
 #include "worker/outcome/unanswered.h"
 #include "worker/retry/copies.h"
 #include "worker/retry/handover.h"
@@ -49,6 +50,7 @@ struct outcomes {
 	struct health	 health;
 	struct handover	 handover;
 	struct finished	 finished;
+	struct skipped	 skipped;
 	struct once	 once;
 	struct recount	 recount;
 	struct unanswered unanswered;
