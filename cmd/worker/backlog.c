@@ -104,6 +104,7 @@ backlog_answered(struct worker *w, const struct rmq_event *e)
 {
 	for (unsigned i = 0; i < w->nqueues; i++) {
 		struct worker_queue *q = &w->queues[i];
+		bool has_peers = e->others > q->own.cancelled + q->own.trials;
 
 		if (e->cookie != q->count_cookie)
 			continue;
@@ -114,7 +115,8 @@ backlog_answered(struct worker *w, const struct rmq_event *e)
 			q->first.at = rmq_now();
 			q->first.messages = e->messages;
 		}
-		if (e->count == RMQ_COUNT_NONE || e->others > q->own.cancelled + q->own.trials)
+		q->had_peers |= has_peers && q->copies.departures.alone;
+		if (e->count == RMQ_COUNT_NONE || has_peers)
 			departures_forget(&q->copies.departures);
 		q->own.counted |= e->others > q->own.trials;
 		count_jobs(w);

@@ -2,11 +2,9 @@
 /* See pipeline.h. */
 #include <sys/stat.h>
 
-#include <inttypes.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "tool/plural.h"
 #include "tool/tool.h"
 #include "worker/outcome/forward.h"
 #include "worker/output_options.h"
@@ -88,9 +86,32 @@ handle_unavailable(struct worker *w)
 	}
 }
 
+/* A socket does not count, because that is what a service manager gives to a worker that is in no pipeline. */
+static bool
+is_piped_stage(const struct worker *w)
+{
+	struct stat st;
+
+	return (pipeline_forwards() || w->until_eof) && fstat(STDOUT_FILENO, &st) == 0 && S_ISFIFO(st.st_mode);
+}
+
+/* pipeline_warn_of_peers() needs the answer.  The session may be too busy to ask, so this is repeated. */
+static void
+probe_shared_queues(struct worker *w)
+{
+	for (unsigned i = 0; i < w->nqueues; i++) {
+		enum rmq_queue_type type = rmq_queue_type(w->mq, i);
+		bool is_known = type == RMQ_QUEUE_QUORUM || type == RMQ_QUEUE_CLASSIC;
+
+		if (w->queues[i].had_peers && !is_known && is_piped_stage(w))
+			rmq_probe_type(w->mq, i);
+	}
+}
+
 void
 pipeline_run(struct worker *w, int64_t now)
 {
+	probe_shared_queues(w);
 	if (!pipeline_forwards())
 		return;
 	forward_send(&w->outcomes, now);
@@ -98,27 +119,21 @@ pipeline_run(struct worker *w, int64_t now)
 		handle_unavailable(w);
 }
 
-/* A socket does not count, because that is what a service manager gives to a worker that is in no pipeline. */
-static bool
-writes_to_pipe(void)
-{
-	struct stat st;
-
-	return fstat(STDOUT_FILENO, &st) == 0 && S_ISFIFO(st.st_mode);
-}
-
-/* The broker's count leaves out the messages that other consumers hold. */
+/*
+ * The broker's count of messages leaves out those that other consumers hold.  A worker with a long job cancels its
+ * subscription, and only a quorum queue still counts it as a consumer then.
+ */
 void
 pipeline_warn_of_peers(const struct worker *w)
 {
-	bool is_stage = pipeline_forwards() || w->until_eof;
-	const struct worker_queue *q;
-
-	if (!is_stage || !writes_to_pipe())
+	if (!is_piped_stage(w))
 		return;
-	QUEUES_FOREACH(q, w)
-		if (q->others > 0)
-			tool_warn("warning: queue '%s' has %" PRIu32 " other consumer%s, whose jobs may still be "
-			    "running; the pipeline can end without their results", q->name, q->others,
-			    plural(q->others));
+	for (unsigned i = 0; i < w->nqueues; i++) {
+		const struct worker_queue *q = &w->queues[i];
+		bool may_hide_peers = q->had_peers && rmq_queue_type(w->mq, i) != RMQ_QUEUE_QUORUM;
+
+		if (q->others > 0 || may_hide_peers)
+			tool_warn("warning: queue '%s' %s other consumers, whose jobs may still be running; the "
+			    "pipeline can end without their results", q->name, q->others > 0 ? "has" : "had");
+	}
 }

@@ -37,6 +37,7 @@ struct worker_queue {
 	int64_t		 counted_at;	/* 0: `ready' is unknown */
 	uint32_t	 ready;
 	int64_t		 delivered;
+	bool		 had_peers;	/* with --until-done: some count has shown another consumer */
 	struct {
 		int64_t	 at, messages;
 	} first;		/* count; with --until-done, it precedes the subscription */

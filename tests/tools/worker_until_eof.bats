@@ -90,7 +90,7 @@ write_stages() { # PAGE-THAT-FAILS
 }
 
 @test "a stage that ends into a pipe warns if its queue has another consumer" {
-	local warning="worker: warning: queue '$queue' has 1 other consumer, whose jobs may still be running; the pipeline can end without their results"
+	local warning="worker: warning: queue '$queue' has other consumers, whose jobs may still be running; the pipeline can end without their results"
 	into_pipe() { worker -q "$queue" "$@" -- cat </dev/null 2>&1 | cat; }
 	declare_queue "$queue.next"
 	put a b c
@@ -104,6 +104,23 @@ write_stages() { # PAGE-THAT-FAILS
 	[ -z "$(into_pipe --until-done)" ]
 	worker -q "$queue" --until-eof --forward "$queue.next" -- cat </dev/null >file 2>&1
 	[ ! -s file ]
+}
+
+@test "an earlier consumer gets that warning only on a classic queue, which does not count one that is busy" {
+	for type in classic quorum; do
+		queue declare "$queue.$type" --queue-type $type
+		spawn other worker -q "$queue.$type" -- true
+		await_consumers 10 1 "$queue.$type"
+		spawn "$type" bash -c 'until [ -e "$2" ]; do sleep 0.05; done | worker -q "$1" --until-eof -- true 2>&1 | cat' \
+			- "$queue.$type" "$type.eof"
+		await_consumers 10 2 "$queue.$type"
+		stop_worker other
+		await_consumers 10 1 "$queue.$type"
+		touch "$type.eof"
+		expect_status 0 "$type"
+	done
+	grep -q "queue '$queue.classic' had other consumers, whose jobs may still be running" classic.out
+	[ ! -s quorum.out ]
 }
 
 @test "the progress line has no percentage until the input has ended" {
