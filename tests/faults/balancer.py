@@ -5,32 +5,10 @@
 A load balancer that connects each client to the first of these addresses that answers. Prints its port.
 """
 
-import contextlib
-import select
-import socket
 import sys
-import threading
+from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "helpers"))
+from relay import Relay  # noqa: E402
 
-def connect():
-    for address in sys.argv[1:]:
-        host, port = address.rsplit(":", 1)
-        with contextlib.suppress(OSError):
-            return socket.create_connection((host, int(port)))
-    raise ConnectionRefusedError
-
-
-def relay(client):
-    with contextlib.suppress(OSError), client, connect() as server:
-        while True:
-            for source in select.select([client, server], [], [])[0]:
-                data = source.recv(65536)
-                if not data:
-                    return
-                (server if source is client else client).sendall(data)
-
-
-with socket.create_server(("127.0.0.1", 0)) as listener:
-    print(listener.getsockname()[1], flush=True)
-    while True:
-        threading.Thread(target=relay, args=(listener.accept()[0],), daemon=True).start()
+Relay(*(f"amqp://{address}" for address in sys.argv[1:])).print_port_and_serve()
