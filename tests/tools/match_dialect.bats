@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 # Regular expressions and topic patterns where a filter takes a glob or a text.
 # shellcheck disable=SC2154 # variables of run
+# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker
