@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /* See completion.h. */
+#include <inttypes.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "tool/plural.h"
+#include "tool/tool.h"
 #include "worker/batch.h"
 #include "worker/completion.h"
 #include "worker/log.h"
@@ -73,6 +76,25 @@ begin_printing(struct task *t)
 
 /* A job that the shutdown has terminated is requeued, even if it exits with 0. */
 static void
+end_job(struct worker *w, struct task *t, bool terminated, int64_t now)
+{
+	if (w->command != NULL)
+		admission_job_ended(&w->admission, now);
+	complete_output(w, t);
+	if (!begin_printing(t) || terminated)
+		attempt_ended(&w->outcomes, t, terminated || outputs_lost(&t->output));
+}
+
+/* A job that the worker has signalled is never awaited. */
+static bool
+awaits_writers(struct task *t, int64_t now)
+{
+	if (t->output.captured == NULL || t->result.reason != REASON_NONE)
+		return false;
+	return captured_await_writers(t->output.captured, t->result.code == 0, now);
+}
+
+static void
 on_ended(struct worker *w, struct task *t, struct runner_job *job, int64_t now)
 {
 	bool terminated = w->shutdown.stage >= STAGE_TERMINATING;
@@ -83,8 +105,6 @@ on_ended(struct worker *w, struct task *t, struct runner_job *job, int64_t now)
 	t->tried = true;
 	w->outcomes.unanswered.has_answered |= job->result.kind == RESULT_ANSWERED;
 	take_text(t, job);
-	if (w->command != NULL)
-		admission_job_ended(&w->admission, now);
 	if (failed && !terminated)
 		batch_warn_of_delimiter(t);
 	log_ended(t, job);
@@ -92,9 +112,40 @@ on_ended(struct worker *w, struct task *t, struct runner_job *job, int64_t now)
 	schedule_move(&w->schedule, t, TASK_WRITING);
 	if (failed && t->result.code != 0)
 		outputs_job_failed(&w->outputs, &t->output, task_publishes_output(t), got_sigpipe(t->result));
-	complete_output(w, t);
-	if (!begin_printing(t) || terminated)
-		attempt_ended(&w->outcomes, t, terminated || outputs_lost(&t->output));
+	if (terminated || !awaits_writers(t, now))
+		end_job(w, t, terminated, now);
+}
+
+static void
+warn_of_writer(const struct task *t)
+{
+	static bool warned;
+	int64_t dropped = captured_dropped(t->output.captured);
+
+	if (!warned)
+		tool_warn("warning: %s: a background process keeps its output open, so only what was written before "
+		    "the command's exit is used; log with '{ ...; } | tee log', or detach with "
+		    "'( task ) >/dev/null 2>&1 &'", task_called(t));
+	warned = true;
+	if (t->forwards && dropped > 0)
+		tool_warn("warning: %s: not forwarding %" PRId64 " byte%s written after the command's exit",
+		    task_called(t), dropped, plural((uint64_t)dropped));
+}
+
+static void
+end_awaited_jobs(struct worker *w, int64_t now)
+{
+	struct task *t;
+
+	if (shutdown_requested(&w->shutdown))
+		captures_stop(&w->outputs.captures, shutdown_grace_left_ms(&w->shutdown, now), now);
+	while ((t = captures_next_ready(&w->outputs.captures, now)) != NULL) {
+		w->counters.active_at = now;
+		if (captured_gave_up(t->output.captured))
+			warn_of_writer(t);
+		log_extend(t);
+		end_job(w, t, false, now);
+	}
 }
 
 static void
@@ -121,6 +172,7 @@ completion_run(struct worker *w, int64_t now)
 	struct task *t;
 
 	take_results(w, now);
+	end_awaited_jobs(w, now);
 	while ((t = captures_next_oversized(&w->outputs.captures, now)) != NULL)
 		runner_kill(w->runner, t, REASON_OUTPUT_LIMIT);
 	printer_run(&w->outputs.printer);

@@ -88,3 +88,10 @@ log_ended(struct task *t, const struct runner_job *job)
 	t->record->ms = rmq_now() - job->started;
 	t->record->started = now_ms() - t->record->ms;
 }
+
+void
+log_extend(struct task *t)
+{
+	if (t->record != NULL)
+		t->record->ms = rmq_now() - t->started;
+}

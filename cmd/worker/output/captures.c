@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See captures.h. */
+#include <sys/param.h>
+
 #include <errno.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -8,6 +10,7 @@
 #include "worker/output/captures.h"
 #include "worker/output/job_output.h"
 #include "worker/output/output_file.h"
+#include "worker/output/writers.h"
 
 enum { MAX_BYTES_PER_MS = 4 << 20 };	/* the fastest that a command is assumed to write its output */
 
@@ -15,10 +18,13 @@ struct captured {
 	TAILQ_ENTRY(captured) link;
 	struct captures	*captures;	/* which lists it as incomplete; NULL: it is complete, or closed */
 	void		*owner;
-	int		 file;		/* -1: closed */
+	enum capture_use use;
+	struct output_file file;	/* its descriptor is -1 once it is closed */
 	int64_t		 closed_size;
 	bool		 limited;	/* its command is to be killed if the file exceeds JOB_OUTPUT_MAX */
 	int		 write_error;	/* why the file could take no more at some time, as an errno value; or 0 */
+	enum { WAIT_NONE, WAIT_RUNNING, WAIT_GIVEN_UP } wait;
+	struct writers	 writers;	/* unless WAIT_NONE */
 };
 
 void
@@ -39,12 +45,13 @@ captures_add(struct captures *captures, enum capture_use use, void *owner, int *
 {
 	struct captured *c = calloc(1, sizeof *c);
 
-	if (c == NULL || (c->file = output_file_open(writer)) == -1) {
+	if (c == NULL || !output_file_open(&c->file, writer)) {
 		free(c);
 		return NULL;
 	}
 	c->captures = captures;
 	c->owner = owner;
+	c->use = use;
 	c->limited = use != CAPTURE_COLLECT;
 	TAILQ_INSERT_TAIL(&captures->incomplete, c, link);
 	if (c->limited)
@@ -74,10 +81,71 @@ captures_next_oversized(struct captures *captures, int64_t now)
 	return NULL;
 }
 
+/* The size is read first, so that it has as little as possible of what a writer adds after the exit. */
+bool
+captured_await_writers(struct captured *c, bool succeeded, int64_t now)
+{
+	bool forwards = c->use == CAPTURE_FORWARD;
+	int64_t size = captured_size(c);
+
+	if ((forwards && !succeeded) || size == -1 || !output_file_has_writer(&c->file))
+		return false;
+	c->limited = false;
+	c->wait = WAIT_RUNNING;
+	writers_begin(&c->writers, forwards, size, now);
+	return true;
+}
+
+void *
+captures_next_ready(struct captures *captures, int64_t now)
+{
+	struct captured *c;
+
+	TAILQ_FOREACH(c, &captures->incomplete, link) {
+		if (c->wait != WAIT_RUNNING || now < c->writers.check_at)
+			continue;
+		if (!output_file_has_writer(&c->file))
+			c->wait = WAIT_NONE;
+		else if (!writers_keep_waiting(&c->writers, captured_size(c), now))
+			c->wait = WAIT_GIVEN_UP;
+		if (c->wait != WAIT_RUNNING)
+			return c->owner;
+	}
+	return NULL;
+}
+
+void
+captures_stop(struct captures *captures, int64_t grace_left_ms, int64_t now)
+{
+	struct captured *c;
+
+	TAILQ_FOREACH(c, &captures->incomplete, link)
+		if (c->wait == WAIT_RUNNING)
+			writers_stop(&c->writers, grace_left_ms, now);
+}
+
 int64_t
 captures_deadline(const struct captures *captures)
 {
-	return captures->size_check_at;
+	int64_t when = captures->size_check_at;
+	const struct captured *c;
+
+	TAILQ_FOREACH(c, &captures->incomplete, link)
+		if (c->wait == WAIT_RUNNING)
+			when = loop_earlier(when, c->writers.check_at);
+	return when;
+}
+
+bool
+captured_gave_up(const struct captured *c)
+{
+	return c->wait == WAIT_GIVEN_UP;
+}
+
+int64_t
+captured_dropped(const struct captured *c)
+{
+	return captured_gave_up(c) ? MAX(c->writers.size - c->writers.size_at_exit, 0) : 0;
 }
 
 static void
@@ -92,17 +160,17 @@ unlist(struct captured *c)
 static void
 check_room(struct captured *complete)
 {
-	int error = output_file_probe(complete->file, OUTPUT_FILE_BLOCK);
+	int error = output_file_probe(&complete->file, OUTPUT_FILE_BLOCK);
 	struct captured *other;
 
 	if (error == 0)
 		return;
 	if (complete->write_error == 0)
-		complete->write_error = output_file_probe(complete->file, 1);
+		complete->write_error = output_file_probe(&complete->file, 1);
 	if (error == EFBIG)	/* that limit is the file's own */
 		return;
 	TAILQ_FOREACH(other, &complete->captures->incomplete, link)
-		if (other != complete && output_file_may_be_cut(other->file))
+		if (other != complete && output_file_may_be_cut(&other->file))
 			other->write_error = error;
 }
 
@@ -117,19 +185,26 @@ captured_complete(struct captured *c)
 int64_t
 captured_size(const struct captured *c)
 {
-	return captured_is_open(c) ? output_file_size(c->file) : c->closed_size;
+	int64_t size;
+
+	if (!captured_is_open(c))
+		return c->closed_size;
+	size = output_file_size(&c->file);
+	return captured_gave_up(c) ? MIN(size, c->writers.size_at_exit) : size;
 }
 
 ssize_t
 captured_read(const struct captured *c, void *data, size_t size, int64_t offset)
 {
-	return pread(c->file, data, size, (off_t)offset);
+	if (captured_gave_up(c))
+		size = (size_t)MIN((int64_t)size, c->writers.size_at_exit - offset);
+	return pread(c->file.fd, data, size, (off_t)offset);
 }
 
 bool
 captured_is_open(const struct captured *c)
 {
-	return c->file != -1;
+	return c->file.fd != -1;
 }
 
 void
@@ -139,8 +214,8 @@ captured_close(struct captured *c)
 		return;
 	unlist(c);
 	c->closed_size = captured_size(c);
-	close(c->file);
-	c->file = -1;
+	close(c->file.fd);
+	c->file.fd = -1;
 }
 
 void

@@ -3,8 +3,8 @@
  * captures - keeps the standard output of commands in temporary files, for --collect, --reply and --forward
  *
  * An output is a file and not a pipe, because programs seek in /dev/stdout, and some lose what a full pipe has not
- * taken when they exit.  This module watches each file until it is complete: it limits its size, and notices a full
- * folder.
+ * taken when they exit.  This module watches each file until it is complete: it limits its size, notices a full folder,
+ * and waits for the processes that still have it open when the command has exited.
  */
 #ifndef WORKER_CAPTURES_H
 #define WORKER_CAPTURES_H
@@ -28,8 +28,19 @@ void	captures_init(struct captures *captures);
 struct captured *captures_add(struct captures *captures, enum capture_use use, void *owner, int *writer);
 /* Returns the owner of a running command whose output has become too large to publish, once for each; or NULL. */
 void	*captures_next_oversized(struct captures *captures, int64_t now);
+/* Returns the owner of a file whose last writer has closed it, or whose wait is given up, once for each; or NULL. */
+void	*captures_next_ready(struct captures *captures, int64_t now);
+void	captures_stop(struct captures *captures, int64_t grace_left_ms, int64_t now);	/* see writers_stop() */
 int64_t	captures_deadline(const struct captures *captures);	/* -1: none */
 
+/*
+ * Call when the command has exited by itself.  Returns true if the output is not complete before captures_next_ready()
+ * returns its owner.  A failed job's output is not forwarded, so it is not awaited either.
+ */
+bool	captured_await_writers(struct captured *captured, bool succeeded, int64_t now);
+/* If the wait was given up, the output is what was there at the exit.  The second returns the bytes beyond that. */
+bool	captured_gave_up(const struct captured *captured);
+int64_t	captured_dropped(const struct captured *captured);
 /* Call when the output is complete.  Returns an errno value if the file could take no more at some time, or 0. */
 int	captured_complete(struct captured *captured);
 int64_t	captured_size(const struct captured *captured);		/* also after captured_close(); -1: unknown */

@@ -4,6 +4,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -44,54 +45,130 @@ create(void)
 	return fd;
 }
 
-int
-output_file_open(int *writer)
+void
+output_file_path(int fd, char path[OUTPUT_FILE_PATH])
 {
-	int file = create();
+	snprintf(path, OUTPUT_FILE_PATH, "/proc/self/fd/%d", fd);
+}
 
-	if (file == -1 || (*writer = fcntl(file, F_DUPFD_CLOEXEC, STDERR_FILENO + 1)) != -1)
-		return file;
-	close(file);
-	return -1;
+static int
+reopen(int fd, int flags)
+{
+	char path[OUTPUT_FILE_PATH];
+
+	output_file_path(fd, path);
+	return open(path, flags | O_CLOEXEC);
+}
+
+/* Takes a read lease and gives it up.  Returns 0, EAGAIN while the file is open for writing, or another errno value. */
+static int
+try_lease(int fd)
+{
+#ifdef F_SETLEASE
+	/* Whoever opens the file meanwhile breaks the lease.  That would raise SIGIO, while SIGURG is ignored. */
+	if (fcntl(fd, F_SETSIG, SIGURG) == -1 || fcntl(fd, F_SETLEASE, F_RDLCK) == -1)
+		return errno;
+	fcntl(fd, F_SETLEASE, F_UNLCK);
+	return 0;
+#else
+	(void)fd;
+	return ENOSYS;
+#endif
+}
+
+/* NFS refuses a lease with EAGAIN also without a writer, so one is tried while the new file has none. */
+static bool
+open_with_leases(struct output_file *file, int *writer)
+{
+	int created = create(), reader;
+
+	if (created == -1)
+		return false;
+	reader = reopen(created, O_RDONLY);
+	close(created);
+	if (reader == -1)
+		return false;
+	if (try_lease(reader) != 0 || (*writer = reopen(reader, O_RDWR | O_APPEND)) == -1) {
+		close(reader);
+		return false;
+	}
+	*file = (struct output_file){ .fd = reader, .takes_leases = true };
+	return true;
+}
+
+bool
+output_file_open(struct output_file *file, int *writer)
+{
+	if (open_with_leases(file, writer))
+		return true;
+	*file = (struct output_file){ .fd = create() };
+	if (file->fd == -1)
+		return false;
+	if ((*writer = fcntl(file->fd, F_DUPFD_CLOEXEC, STDERR_FILENO + 1)) == -1)
+		close(file->fd);
+	return *writer != -1;
 }
 
 int64_t
-output_file_size(int file)
+output_file_size(const struct output_file *file)
 {
 	struct stat st;
 
-	return fstat(file, &st) == 0 ? st.st_size : -1;
+	return fstat(file->fd, &st) == 0 ? st.st_size : -1;
 }
 
-int
-output_file_probe(int file, size_t size)
+/* A lock would tell the same, but would hang a job that locks its own output. */
+bool
+output_file_has_writer(const struct output_file *file)
+{
+	return file->takes_leases && try_lease(file->fd) == EAGAIN;
+}
+
+static int
+append_and_undo(int fd, off_t end, size_t size)
 {
 	static const char zeros[OUTPUT_FILE_BLOCK];
-	struct stat st;
 	size_t done = 0;
 	int error = 0;
 
-	if (fstat(file, &st) == -1)
-		return errno;
 	while (done < size && error == 0) {
-		ssize_t n = pwrite(file, zeros, size - done, st.st_size + (off_t)done);
+		ssize_t n = pwrite(fd, zeros, size - done, end + (off_t)done);
 
 		if (n == -1)
 			error = errno;
 		else
 			done += (size_t)n;
 	}
-	if (done > 0 && ftruncate(file, st.st_size) == -1)
+	if (done > 0 && ftruncate(fd, end) == -1)
 		return errno;
 	return error;
 }
 
+int
+output_file_probe(const struct output_file *file, size_t size)
+{
+	struct stat st;
+	int error, writer;
+
+	if (fstat(file->fd, &st) == -1)
+		return errno;
+	if (!file->takes_leases)
+		return append_and_undo(file->fd, st.st_size, size);
+	if ((st.st_mode & S_IWUSR) == 0)	/* as after `cp -p' of a read-only file to /dev/stdout */
+		fchmod(file->fd, S_IRUSR | S_IWUSR);
+	if ((writer = reopen(file->fd, O_WRONLY | O_APPEND)) == -1)
+		return errno;
+	error = append_and_undo(writer, st.st_size, size);
+	close(writer);
+	return error;
+}
+
 bool
-output_file_may_be_cut(int file)
+output_file_may_be_cut(const struct output_file *file)
 {
 	struct stat st;
 
-	if (fstat(file, &st) == -1)
+	if (fstat(file->fd, &st) == -1)
 		return true;
 	return st.st_mtime != 0 && st.st_size % MIN_BLOCK == 0;
 }

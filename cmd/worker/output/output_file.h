@@ -6,17 +6,26 @@
 #include <rmq.h>
 
 enum { OUTPUT_FILE_BLOCK = 4096 };	/* a file cannot grow by this much unless its folder has a free block */
+enum { OUTPUT_FILE_PATH = 32 };
+
+struct output_file {
+	int	 fd;
+	bool	 takes_leases;	/* `fd' is then read-only, and output_file_has_writer() works */
+};
 
 const char *output_file_folder(void);
-/* Returns a file without a name, and its command's descriptor in `writer'.  Neither is inherited.  -1: see errno. */
-int	output_file_open(int *writer);
-int64_t	output_file_size(int file);	/* -1: see errno */
+/* Creates a file without a name, and sets its command's descriptor.  Neither is inherited.  False: see errno. */
+bool	output_file_open(struct output_file *file, int *writer);
+void	output_file_path(int fd, char path[OUTPUT_FILE_PATH]);	/* by which Linux finds a file without a name */
+int64_t	output_file_size(const struct output_file *file);	/* -1: see errno */
+/* True if some process is known to have the file open for writing.  Only Linux tells, and not on every file system. */
+bool	output_file_has_writer(const struct output_file *file);
 /*
- * Tests whether the file can take `size' more bytes, up to OUTPUT_FILE_BLOCK, and leaves it as it was.  Returns 0 or an
- * errno value.  The file's command must have ended.
+ * Tests whether the file can take `size' more bytes, up to OUTPUT_FILE_BLOCK, and leaves its contents as they were.
+ * Returns 0 or an errno value.  The file's command must have ended.
  */
-int	output_file_probe(int file, size_t size);
+int	output_file_probe(const struct output_file *file, size_t size);
 /* For a running command and a full folder: true if it has tried to write, and the file's last block has no room. */
-bool	output_file_may_be_cut(int file);
+bool	output_file_may_be_cut(const struct output_file *file);
 
 #endif
