@@ -67,6 +67,16 @@ cramped() { on_small_disk size=64k 'TMPDIR=disk worker -W 60 "$@"' -q "$queue" "
 	[ "$(receive -q "$queue.next" --until-empty -F '%S\n')" = 5 ]
 }
 
+@test "in a full folder, a job that prints nothing succeeds, but not one whose first write fails" {
+	for mode in --collect "--forward=$queue.next"; do
+		put 0 5
+		run -1 on_small_disk size=64k 'head -c 64k /dev/zero >disk/filler; TMPDIR=disk worker -W 60 "$@"' \
+			-q "$queue" "$mode" --until-done --attempts 1 -- ./job
+		[[ $output == *"$full; it goes to '$queue.dead'"* ]]
+		[ "$(receive -q "$queue.dead" --until-empty | xargs)" = 5 ]
+	done
+}
+
 # The first job fills the folder.  The second writes then, and ends only when the first one's file is gone.
 write_overlapping_jobs() {
 	cat >overlap <<-'END'

@@ -177,7 +177,8 @@ check_room(struct captured *complete)
 int
 captured_complete(struct captured *c)
 {
-	check_room(c);
+	if (!output_file_is_untouched(&c->file))
+		check_room(c);
 	unlist(c);
 	return c->write_error;
 }

@@ -164,11 +164,17 @@ output_file_probe(const struct output_file *file, size_t size)
 }
 
 bool
-output_file_may_be_cut(const struct output_file *file)
+output_file_is_untouched(const struct output_file *file)
 {
 	struct stat st;
 
-	if (fstat(file->fd, &st) == -1)
-		return true;
-	return st.st_mtime != 0 && st.st_size % MIN_BLOCK == 0;
+	return fstat(file->fd, &st) == 0 && st.st_mtime == 0 && st.st_size == 0;
+}
+
+bool
+output_file_may_be_cut(const struct output_file *file)
+{
+	int64_t size = output_file_size(file);
+
+	return !output_file_is_untouched(file) && (size == -1 || size % MIN_BLOCK == 0);
 }

@@ -25,6 +25,8 @@ bool	output_file_has_writer(const struct output_file *file);
  * Returns 0 or an errno value.  The file's command must have ended.
  */
 int	output_file_probe(const struct output_file *file, size_t size);
+/* True if nobody has tried to write to it.  An empty file may have had a write that failed. */
+bool	output_file_is_untouched(const struct output_file *file);
 /* For a running command and a full folder: true if it has tried to write, and the file's last block has no room. */
 bool	output_file_may_be_cut(const struct output_file *file);
 
