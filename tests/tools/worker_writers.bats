@@ -175,6 +175,24 @@ forwards_through_tee() { # JOBS
 	[ "$(bodies), $(wc -l <log), $(depth "$queue")" = 'result, 1, 0' ]
 }
 
+@test "a terminal gets one hint if jobs open their output again, and none after the remedy" {
+	local words="a job has opened its captured output again, as /dev/stdout, where '>' erases what it has written \
+before; if it does that, run it as bash -o pipefail -c './job | cat'"
+	local command="worker -q $queue --forward $next --until-empty -W 60 --"
+	printf '#!/bin/sh\necho one >/dev/stdout; echo two >/dev/stdout\n' >job
+	chmod +x job
+	put a b
+	run -0 on_terminal "$command ./job"
+	[ "$(grep -cF "$words" <<<"$output") $(bodies)" = '1 two two' ]
+	put a b
+	run -0 on_terminal "$command ${words#*run it as }"
+	[[ $output != *'output again'* ]]
+	[ "$(bodies)" = 'one two one two' ]
+	put a
+	run -0 stage -- ./job
+	[ "$output" = '' ]
+}
+
 @test "on a file system without leases, the output is read at the command's exit" {
 	"${CC:-cc}" -D_GNU_SOURCE -shared -fPIC -o no_leases.so "$tests/preload/no_leases.c" -ldl
 	put a

@@ -20,6 +20,7 @@ struct captured {
 	void		*owner;
 	enum capture_use use;
 	struct output_file file;	/* its descriptor is -1 once it is closed */
+	int		 watch;		/* of reopening.h */
 	int64_t		 closed_size;
 	bool		 limited;	/* its command is to be killed if the file exceeds JOB_OUTPUT_MAX */
 	int		 write_error;	/* why the file could take no more at some time, as an errno value; or 0 */
@@ -32,6 +33,13 @@ captures_init(struct captures *captures)
 {
 	TAILQ_INIT(&captures->incomplete);
 	captures->size_check_at = -1;
+	reopening_init(&captures->reopening);
+}
+
+void
+captures_close(struct captures *captures)
+{
+	reopening_close(&captures->reopening);
 }
 
 static int64_t
@@ -52,6 +60,7 @@ captures_add(struct captures *captures, enum capture_use use, void *owner, int *
 	c->captures = captures;
 	c->owner = owner;
 	c->use = use;
+	c->watch = reopening_watch(&captures->reopening, &c->file);
 	c->limited = use != CAPTURE_COLLECT;
 	TAILQ_INSERT_TAIL(&captures->incomplete, c, link);
 	if (c->limited)
@@ -177,6 +186,7 @@ check_room(struct captured *complete)
 int
 captured_complete(struct captured *c)
 {
+	reopening_check(&c->captures->reopening, c->watch);
 	if (!output_file_is_untouched(&c->file))
 		check_room(c);
 	unlist(c);

@@ -12,7 +12,7 @@
 #include <sys/queue.h>
 #include <sys/types.h>
 
-#include <rmq.h>
+#include "worker/output/reopening.h"
 
 enum capture_use { CAPTURE_COLLECT, CAPTURE_REPLY, CAPTURE_FORWARD };
 
@@ -21,9 +21,11 @@ struct captured;	/* the file of one job */
 struct captures {
 	TAILQ_HEAD(, captured) incomplete;
 	int64_t		 size_check_at;	/* when some file may have exceeded its limit; -1: none has a limit */
+	struct reopening reopening;
 };
 
 void	captures_init(struct captures *captures);
+void	captures_close(struct captures *captures);
 /* Returns a new file, and in `writer' the command's descriptor, which the caller closes.  NULL: see errno. */
 struct captured *captures_add(struct captures *captures, enum capture_use use, void *owner, int *writer);
 /* Returns the owner of a running command whose output has become too large to publish, once for each; or NULL. */

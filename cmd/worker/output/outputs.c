@@ -30,6 +30,7 @@ void
 outputs_close(struct outputs *o)
 {
 	printer_close(&o->printer);
+	captures_close(&o->captures);
 	tag_free(&o->tag);
 }
 
