@@ -260,7 +260,8 @@ open_outputs(struct worker *w)
 		output_options_refuse();
 	outputs_open(&w->outputs, &(struct outputs_config){ .tags = o->tag != NULL, .collect = o->collect,
 	    .tagstring = o->tagstring, .placeholder = work_input_options.placeholder, .chats = w->chats,
-	    .resident = w->resident, .ends_by_itself = stop_is_planned(w), .shutdown = &w->shutdown });
+	    .resident = w->resident, .forwards = pipeline_forwards(), .ends_by_itself = stop_is_planned(w),
+	    .shutdown = &w->shutdown });
 }
 
 static void

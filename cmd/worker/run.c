@@ -48,6 +48,7 @@ run_open(struct worker *w)
 		.send_ahead = turns_options.rate == 0,	/* a backlog would be worked off faster than the rate */
 		.suspended = policy_options.health_check != NULL,
 		.pipes = &w->outputs.printer.pipes,
+		.output = outputs_for_handlers(&w->outputs),
 		.errors = &w->outputs.printer.err,
 	};
 

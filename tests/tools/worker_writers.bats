@@ -201,3 +201,26 @@ before; if it does that, run it as bash -o pipefail -c './job | cat'"
 		run -0 stage -- sh -c 'cat; ./linger 2>&- &'
 	[ "$output, $(bodies)" = ', a' ]
 }
+
+# ./handler runs its words at the start, prints each request's id, and says goodbye at the end of its input.
+write_handler() { # WORDS
+	printf '#!/bin/sh\n%s\nwhile read -r id _; do echo "$id"; echo "$id 0 result" >&3; done\necho bye\n' "$1" >handler
+	chmod +x handler
+}
+
+@test "the child of a resident handler does not keep the next stage from ending" {
+	write_handler './linger 2>&- 3>&- &'
+	put a b
+	stage --resident -- ./handler | tee printed | worker -q "$next" --until-eof -W 60 -- sh -c 'cat; echo' >results
+	[ "$(xargs <printed), $(xargs <results)" = '1 2 bye, result result' ]
+}
+
+@test "a pipe gets all that resident handlers write, in whole lines, and its reader's exit fails no job" {
+	write_handler 'seq -f %099g 5000 | while read -r line; do echo "$line"; done'
+	put a b c d
+	stage --resident -P 2 -- ./handler | cat >printed
+	[ "$(grep -cxE '[0-9]{99}' printed) $(grep -cx bye printed) $(wc -l <printed)" = '10000 2 10006' ]
+	put a b c d
+	{ stage --resident -- ./handler; echo $? >status; } | true
+	[ "$(<status) $(depth "$next") $(depth "$queue")" = '0 8 0' ]
+}

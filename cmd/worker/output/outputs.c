@@ -11,6 +11,8 @@ choose_mode(const struct outputs_config *config)
 {
 	if (config->tags || config->collect)
 		return PRINT_JOBS;
+	if (config->resident && config->forwards && inherited_is_pipe(STDOUT_FILENO))
+		return PRINT_HANDLERS;
 	return config->chats ? PRINT_CHAT : PRINT_NOTHING;
 }
 
@@ -32,6 +34,12 @@ outputs_close(struct outputs *o)
 	printer_close(&o->printer);
 	captures_close(&o->captures);
 	tag_free(&o->tag);
+}
+
+struct output *
+outputs_for_handlers(struct outputs *o)
+{
+	return o->printer.config.mode == PRINT_HANDLERS ? &o->printer.out : NULL;
 }
 
 /* An empty tag adds only the newline that a last line lacks, without which the progress line would overwrite it. */

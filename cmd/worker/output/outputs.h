@@ -7,6 +7,9 @@
  *	--collect		a file of captures.h, which printer.h writes in one piece
  *	--reply, --forward	such a file, which the caller publishes, whatever the other options say
  *
+ * A resident handler that forwards into a pipe does not inherit it, as a child that outlived the worker would keep the
+ * next stage from ending.
+ *
  * Standard error is a pipe if its lines get a tag, must not mix with the progress line, or explain a failure later.
  * This folder knows no task: it returns the `owner' that the caller has given for a job.
  */
@@ -22,7 +25,7 @@
 struct outputs_config {
 	bool		 tags, collect;
 	const char	*tagstring, *placeholder;	/* see tag_compile() */
-	bool		 chats, resident;
+	bool		 chats, resident, forwards;
 	bool		 ends_by_itself;	/* the worker has a limit, or stops when its work is done */
 	struct shutdown	*shutdown;
 };
@@ -45,6 +48,7 @@ struct outputs_request {
 
 void	outputs_open(struct outputs *outputs, const struct outputs_config *config);
 void	outputs_close(struct outputs *outputs);		/* each job_output must have been released */
+struct output *outputs_for_handlers(struct outputs *outputs);	/* NULL: they inherit standard output */
 /*
  * Fills in an empty `job', and sets the descriptors for the command's standard output and error, unless it inherits
  * them.  The caller closes those, also after a failure.  False: see errno.

@@ -40,9 +40,11 @@ static void
 release(struct handler *h)
 {
 	duplex_close(&h->duplex);
+	if (h->output != NULL)
+		pipe_release(h->output);
 	if (h->errors != NULL)
 		pipe_release(h->errors);
-	h->errors = NULL;
+	h->output = h->errors = NULL;
 	h->pid = 0;
 }
 
@@ -56,24 +58,43 @@ handler_free(struct handler *h)
 	release(h);
 }
 
-/* The handler's standard error passes through the worker, which keeps the last lines to explain a crash. */
+/*
+ * The handler's standard error passes through the worker, which keeps the last lines to explain a crash.  An empty tag
+ * keeps lines whole, beside the progress line or those of other handlers.
+ */
+static bool
+open_pipes(struct handler *h, struct job *process)
+{
+	const struct runner_config *c = &h->pool->runner.config;
+
+	if (c->output != NULL) {
+		h->output = pipe_open(c->pipes, c->output, c->jobs > 1 ? "" : NULL, &process->output);
+		if (h->output == NULL)
+			return false;
+	}
+	h->errors = pipe_open(c->pipes, c->errors, progress_time() != -1 ? "" : NULL, &process->errors);
+	return h->errors != NULL;
+}
+
 static bool
 launch(struct handler *h, struct job_error *why)
 {
 	struct runner *r = &h->pool->runner;
-	struct job process = { .argv = r->config.argv, .env = runner_environment(r), .output = -1 };
+	struct job process = { .argv = r->config.argv, .env = runner_environment(r), .output = -1, .errors = -1 };
 
 	if ((process.answers = duplex_open(&h->duplex)) == -1) {
 		*why = (struct job_error){ JOB_NO_RESOURCES, errno };
 		return false;
 	}
 	process.requests = h->duplex.stdin_fd;
-	h->errors = pipe_open(r->config.pipes, r->config.errors, progress_time() != -1 ? "" : NULL, &process.errors);
-	if (h->errors != NULL) {
+	if (open_pipes(h, &process))
 		h->pid = job_start(&process, why);
-		close(process.errors);
-	} else
+	else
 		*why = (struct job_error){ JOB_NO_RESOURCES, errno };
+	if (process.output != -1)
+		close(process.output);
+	if (process.errors != -1)
+		close(process.errors);
 	close(process.answers);
 	if (h->pid <= 0)
 		release(h);
@@ -308,6 +329,8 @@ handler_exited(struct handler *h, int wait_status)
 		continue;
 	if (h->current != NULL || h->state != HANDLER_CLOSING)
 		job_kill(h->pid, SIGKILL);	/* kills the rest of the handler's process group */
+	if (h->output != NULL)
+		(void)pipe_drained(h->output);
 	(void)pipe_drained(h->errors);
 	output_io(h->pool->runner.config.errors, 0);
 	consumed = duplex_consumed(&h->duplex);

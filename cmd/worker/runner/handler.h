@@ -43,7 +43,7 @@ struct handler {
 	pid_t			 pid;
 	int64_t			 started;
 	struct duplex		 duplex;
-	struct command_pipe	*errors;
+	struct command_pipe	*output, *errors;	/* `output' is NULL if the process has the worker's own */
 	bool			 has_read;	/* the process has read input, so it has finished starting */
 	int64_t			 answered;
 

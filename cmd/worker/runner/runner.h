@@ -38,8 +38,9 @@ struct runner_config {
 	int64_t		 grace_ms;	/* time that a handler gets to exit after the end of its input */
 	int64_t		 recycle;	/* requests after which a handler is replaced; 0: never */
 	bool		 send_ahead, suspended;
-	struct pipes	*pipes;		/* the set of pipes that carries the handlers' standard error */
-	struct output	*errors;	/* where the handlers' standard error is written */
+	struct pipes	*pipes;		/* the set of pipes that carries what the handlers write */
+	struct output	*output;	/* where their standard output is written; NULL: they inherit the worker's */
+	struct output	*errors;	/* where their standard error is written */
 };
 
 /* One job to run.  The runner uses this struct only during runner_start(). */
