@@ -5,6 +5,7 @@
 
 #include "connect/causes.h"
 #include "connect/connect.h"
+#include "connect/version.h"
 #include "loop/loop.h"
 #include "loop/status.h"
 #include "message/declare.h"
@@ -67,6 +68,15 @@ blame_oldest(struct worker *w)
 	}
 }
 
+/* RabbitMQ 4.3 only cancels the subscription at a consumer timeout, as every version does if the queue is deleted. */
+static bool
+may_be_consumer_timeout(const struct worker *w, const struct rmq_event *lost)
+{
+	if (!lost->taken_back)
+		return false;
+	return lost->refusal->kind == RMQ_REFUSAL_ACK_TIMEOUT || version_reaches(w->mq, 4, 3);
+}
+
 static void
 on_lost(struct worker *w, const struct rmq_event *e)
 {
@@ -79,7 +89,7 @@ on_lost(struct worker *w, const struct rmq_event *e)
 	until_lost(w, e);
 	if (!e->taken_back)
 		schedule_mark_disconnected(&w->schedule);
-	if (!e->taken_back || cancelled)
+	if (!may_be_consumer_timeout(w, e))
 		finished_forget_anonymous(&w->outcomes.finished, &w->schedule);
 	w->taken_back_at = e->taken_back ? rmq_now() : 0;
 	w->hold_timed_out = e->taken_back && admission_suspended(&w->admission);
