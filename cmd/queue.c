@@ -33,7 +33,7 @@ static const struct commands commands = {
 		{ "list", "[GLOB]", 0, 1, "list queues with backlog and rates", queue_list_options, queue_list, "ls" },
 		{ "stat", "NAME ...", 1, INT32_MAX, "print name, ready messages, consumers",
 		    queue_stat_options, queue_stat, "count", .stripped = INT32_MAX,
-		    .example = "@ payments | cut -d ' ' -f 2  # only the ready count" },
+		    .example = "@ --print=ready payments" },
 		{ "info", "NAME", 1, 1, "show settings, consumers and problems", queue_info_options, queue_info,
 		    .stripped = 1 },
 		{ "check", "NAME ...", 1, INT32_MAX, "compare with limits, for monitoring",

@@ -16,16 +16,23 @@
 
 typedef void print_queue(const char *name, const struct rmq_event *e);
 
+enum number { NUMBER_NONE = -1, NUMBER_READY, NUMBER_CONSUMERS };
+
 static bool	json;
+static int	number = NUMBER_NONE;	/* what --print asks for */
 static int64_t	interval_ms;
 static int	name_width = sizeof "queue" - 1;	/* the length of the longest queue name */
 
 static struct selection	 selection;
-static struct row	*rows;	/* the queues for the next refresh of --watch */
+static struct row	*rows;	/* the queues for --print, or for the next refresh of --watch */
 static size_t		 nrows;
+
+static const char *const number_words[] = { [NUMBER_READY] = "ready", [NUMBER_CONSUMERS] = "consumers", NULL };
 
 const struct opt queue_stat_options[] = {
 	{ .help = "For stat" },
+	{ 0, "print", "COUNT", opt_choice, &number, "print only this number", .choices = number_words,
+	    .common = true },
 	{ 'J', "json", NULL, opt_flag, &json, "print one JSON object per line", .common = true },
 	LIVE_OPTION(&interval_ms, 2),
 	{ 0 }
@@ -123,13 +130,29 @@ watch(struct order_session *s, char **names, print_queue *print)
 	return status;
 }
 
+/* A bare number is identified only by its position, so none is printed unless all queues could be counted. */
+static int
+print_numbers(struct order_session *s, char **operands)
+{
+	enum row_metric metric = number == NUMBER_READY ? ROW_READY : ROW_CONSUMERS;
+	int status = order_close(s, stat_once(s, operands, collect_row));
+
+	for (size_t i = 0; i < nrows && status == EX_OK; i++)
+		printf("%.0f\n", rows[i].metrics[metric]);
+	return status;
+}
+
 int
 queue_stat(char **operands)
 {
 	struct order_session s;
 	print_queue *print = json ? print_json : isatty(STDOUT_FILENO) ? print_row : print_text;
 
+	if (number != NUMBER_NONE && (json || interval_ms > 0))
+		tool_usage("--print cannot be combined with --json or --watch");
 	order_open(&s, "queue", LINK_ONE_SHOT);
+	if (number != NUMBER_NONE)
+		return print_numbers(&s, operands);
 	if (interval_ms > 0)
 		return order_close(&s, watch(&s, operands, print));
 	return order_close(&s, stat_once(&s, operands, print));

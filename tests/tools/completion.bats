@@ -32,6 +32,8 @@ completes() { # SHELL
 	[ "$output" = stat ]
 	run -0 "in_$1" 'queue stat --js'
 	[ "$output" = --json ]
+	run -0 "in_$1" 'queue stat --print=co'
+	[[ $output == *consumers ]]
 	run -0 "in_$1" 'queue stat --queue-t'
 	[ -z "$output" ]
 	run -0 "in_$1" 'exchange unb'

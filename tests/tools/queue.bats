@@ -214,6 +214,22 @@ setup() {
 	run -67 queue stat no-such-queue
 }
 
+@test "stat --print gives a bare number for each queue, also on a terminal, and none if one fails" {
+	fill "$q 7" 2
+	queue declare "$q"
+	spawn reader receive -q "$q"
+	await_consumers 10 1 "$q"
+	run -0 queue stat --print=ready "$q 7" "$q"
+	[ "$output" = $'2\n0' ]
+	run -0 on_terminal "queue stat --print consumers '$q 7' $q"
+	[ "$output" = $'0\n1' ]
+	run --separate-stderr -67 queue stat --print=ready "$q 7" no-such-queue "$q"
+	[[ -z $output && $stderr == "queue stat: cannot find queue 'no-such-queue': "* ]]
+	run --separate-stderr -69 queue stat --print=ready --port 1 -W 0.2 "$q"
+	[ -z "$output" ]
+	run -74 sh -c 'exec queue stat --print=ready "$1" >&-' sh "$q"
+}
+
 @test "stat on a terminal is a table" {
 	queue declare "$q-long"
 	queue declare "$q"
@@ -339,5 +355,5 @@ while True:
 		[[ $output == *"time limit (default: ${row#*:})"* ]]
 	done
 	fill payments 3
-	[ "$(sh -c "$(grep '^  queue stat payments' <<<"$output")")" = 3 ]
+	[ "$(sh -c "$(grep '^  queue stat --print=ready payments' <<<"$output")")" = 3 ]
 }

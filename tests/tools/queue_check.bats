@@ -99,6 +99,9 @@ check_says() { # TEXT ARG...
 	run -67 --separate-stderr queue stat "$q.?.dead" "$q.[bc]*" "$q.o*" "$q.x*" "$q.[ab].dead"
 	[ "${output//$q./}" = $'a.dead 0 0\nb.dead 1 0\nc 0 0\nx* 0 0\n[ab].dead 0 0' ]
 	[[ $stderr == "queue stat: cannot find queue '$q.o*': "* ]]
+	[ "$(queue stat --print=ready "$q.?.dead" "$q.c")" = $'0\n1\n0' ]
+	run -67 --separate-stderr queue stat --print=ready "$q.?.dead" "$q.o*"
+	[ -z "$output" ]
 	run -2 queue check "$q.*.dead" --max-ready 0 --max-unacked 0
 	[[ $output == "QUEUE CRITICAL - $q.b.dead: ready 1 (max 0), consumers 0, unacked 0 | "*"'$q.a.dead.ready'=0;"* ]]
 	run -2 queue check "$q.c" "$q.*.absent"

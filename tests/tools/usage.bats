@@ -140,6 +140,9 @@ load ../broker
 		queue move a|there is no command 'move': use move, a program of its own
 		queue bind --match=any a amq.headers|--match needs headers to match; add --arg NAME=VALUE
 		queue bind a ''|the default exchange takes no bindings; it routes to every queue by name
+		queue stat --print=unacked a|--print=unacked: must be ready or consumers
+		queue stat --print=ready -J a|--print cannot be combined with --json or --watch
+		queue stat --watch --print=consumers a|--print cannot be combined with --json or --watch
 		queue wait --empty --messages=1 a|--empty and --messages exclude each other
 		exchange|needs a command: declare, bind, unbind, delete, list, route or stat
 		exchange route|needs EXCHANGE [KEY]
