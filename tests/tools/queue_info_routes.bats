@@ -36,6 +36,18 @@ classic() { queue declare --queue-type classic "$@"; }
 	finds returned 'no_consumer dead_letters_at_risk'
 }
 
+@test "only the binding to the queue's own return exchange is marked" {
+	classic marked
+	for name in marked.rmq-return marked.rmq-returns; do
+		exchange declare "$name" fanout
+		queue bind marked "$name"
+	done
+	says marked "exchange marked.rmq-return, key '' (return exchange; do not copy this binding)" \
+		"exchange marked.rmq-returns, key ''"$'\n'
+	queue info -J marked >report
+	[ "$(json '[b["return_exchange"] for b in sorted(it["bindings"], key=lambda b: b["exchange"])]' report)" = '[true, false]' ]
+}
+
 @test "with many bindings on both sides, the remaining keys are unchecked" {
 	exchange declare wide topic
 	classic wide --dead-letter-exchange wide

@@ -10,6 +10,14 @@
 #include "queue/info/objects.h"
 #include "queue/info/report.h"
 
+static bool
+is_return_exchange(const char *exchange, const char *queue)
+{
+	size_t len = strlen(queue);
+
+	return strncmp(exchange, queue, len) == 0 && strcmp(exchange + len, RMQ_RETURN_SUFFIX) == 0;
+}
+
 /* Lists the queue's bindings, except the implicit one to the default exchange. */
 static json_t *
 fetch_bindings(const char *queue)
@@ -18,11 +26,15 @@ fetch_bindings(const char *queue)
 	json_t *bindings = json_is_array(rows) ? json_array() : json_null();
 	size_t i;
 
-	json_array_foreach(rows, i, row)
-		if (*text_member(row, "source") != '\0')
-			text_append(bindings, json_pack("{s:s,s:s,s:O?}", "exchange", text_member(row, "source"),
+	json_array_foreach(rows, i, row) {
+		const char *exchange = text_member(row, "source");
+
+		if (*exchange != '\0')
+			text_append(bindings, json_pack("{s:s,s:s,s:O?,s:b}", "exchange", exchange,
 			    "routing_key", text_member(row, "routing_key"),
-			    "arguments", json_object_get(row, "arguments")));
+			    "arguments", json_object_get(row, "arguments"),
+			    "return_exchange", is_return_exchange(exchange, queue)));
+	}
 	json_decref(rows);
 	return bindings;
 }
@@ -32,15 +44,15 @@ fetch_bindings(const char *queue)
  * only while it is bound to the queue, so the bindings show whether there is one.
  */
 static json_t *
-fetch_return_exchange(const char *queue, const json_t *bindings)
+fetch_return_exchange(const json_t *bindings)
 {
 	json_t *binding, *exchange, *policy;
-	size_t i, len = strlen(queue);
+	size_t i;
 
 	json_array_foreach(bindings, i, binding) {
 		const char *name = text_member(binding, "exchange");
 
-		if (strncmp(name, queue, len) != 0 || strcmp(name + len, RMQ_RETURN_SUFFIX) != 0)
+		if (!json_is_true(json_object_get(binding, "return_exchange")))
 			continue;
 		exchange = objects_exchange(name);
 		policy = json_object_get(exchange, "policy");
@@ -55,7 +67,7 @@ info_add_bindings(json_t *report, const json_t *row)
 {
 	const char *queue = text_member(report, "queue");
 	json_t *bindings = json_is_object(row) ? fetch_bindings(queue) : json_null();
-	json_t *return_exchange = fetch_return_exchange(queue, bindings);
+	json_t *return_exchange = fetch_return_exchange(bindings);
 	size_t own = json_is_object(return_exchange) ? 1 : 0;
 
 	text_set(report, "bindings", bindings);

@@ -271,8 +271,8 @@ info_print(const json_t *report)
 	print_line("per second", "in {rate_in}, out {rate_out}, delivered {rate_delivered}", report);
 	print_line("oldest", json_is_integer(age) ? "{} s" : json_is_false(age) ? "none" :
 	    "unknown (needs a classic queue, timestamps and statistics)", age);
-	print_list("bindings", "exchange {exchange}, key '{routing_key}'[, {arguments}]",
-	    json_object_get(report, "bindings"));
+	print_list("bindings", "exchange {exchange}, key '{routing_key}'[, {arguments}]"
+	    "[{?return_exchange} (return exchange; do not copy this binding)]", json_object_get(report, "bindings"));
 	print_consumers(report);
 	print_dead_letters(json_object_get(report, "dead_letters"), json_object_get(report, "related_queues"));
 	print_items("retry, dead", "{queue}: ready {ready}[{?held}, held {held}][, policy {policy}]"
