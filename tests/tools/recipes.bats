@@ -160,7 +160,7 @@ script() { printf '#!/bin/sh\n%s\n' "$2" | install /dev/stdin "$1"; } # FILE COD
 }
 
 @test "a depth that cannot be read is a failure" {
-	take 'queue stat numbers'
+	take 'queue stat --print=ready numbers'
 	fails_with rmq queue
 }
 
@@ -383,6 +383,58 @@ send_records() { # RECORD...
 	fails_with rmq 'queue declare --if-missing'
 	run -67 queue stat ledger.tmp
 	[ "$(drain ledger)" = kept ]
+}
+
+take_replacement() {
+	need_control management
+	drop ledger ledger.tmp ledger.dead
+	fill ledger 3 --queue-type classic
+	queue bind ledger amq.topic 'ledger.#'
+	take 'replace ledger ledger.tmp'
+}
+
+# Checks that the queue has the backlog, and is the only one that is bound.
+has_backlog() { # QUEUE
+	[ "$(exchange route amq.topic ledger.new)" = "$1" ]
+	[ "$(drain "$1")" = '1 2 3' ]
+}
+
+@test "a queue is not replaced by one whose argument limits it to less than the backlog" {
+	take_replacement
+	replace '--queue-type quorum' '--queue-type quorum $limit'
+	for limit in --max-length=2 --max-length-bytes=2; do
+		limit=$limit run ! sh recipe
+		[[ $output == *'the length limit of ledger.tmp may be too low' ]]
+		queue delete ledger.tmp
+	done
+	limit=--max-length=3 fails_with rmq 'queue info'
+	limit=--max-length=3 fails_with rmq 'queue stat'
+	has_backlog ledger
+}
+
+@test "a queue is not replaced while a policy limits it to less than the backlog, and is once the policy fits" {
+	need_control ctl
+	take_replacement
+	"$broker" ctl set_policy -p "$VHOST" --apply-to queues short '^ledger\.tmp$' '{"max-length": 2}'
+	run ! sh recipe
+	[[ $output == *'the length limit of ledger.tmp may be too low' ]]
+	drop ledger.tmp
+	"$broker" ctl set_policy -p "$VHOST" --apply-to queues short '^ledger\.tmp$' '{"max-length": 3}'
+	sh recipe
+	"$broker" ctl clear_policy -p "$VHOST" short
+	has_backlog ledger
+}
+
+@test "the policy for a queue displaces its present one, and keeps its messages" {
+	need_control ctl
+	take_replacement
+	"$broker" ctl set_policy -p "$VHOST" --apply-to queues present '^ledger' '{"max-length": 10}'
+	take 'rabbitmqctl set_policy'
+	replace 'rabbitmqctl set_policy -p /' "'$broker' ctl set_policy -p '$VHOST'"
+	sh recipe
+	await 60 sh -c "sleep 0.5; queue info ledger | grep 'max-length = 100000 (policy)'"
+	for name in present ledger; do "$broker" ctl clear_policy -p "$VHOST" "$name"; done
+	has_backlog ledger
 }
 
 @test "the test with a stand-in fails if the stand-in does not start, even beside the real service" {
