@@ -151,7 +151,7 @@ shelf_set_aside(const char *dir, const char *name, const char *which, const char
 		return false;
 	shelf_sync(dir, which);
 	tool_warn("moved message %s to %s/%s: %s; %s", name, dir, which, why, strcmp(which, STORE_FAILED) == 0 ?
-	    "fix the cause, then use spool retry" : "spool drop deletes it");
+	    "fix the cause, then use spool retry and spool flush" : "spool drop deletes it");
 	return true;
 }
 

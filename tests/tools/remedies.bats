@@ -350,6 +350,13 @@ follow_table() {
 	END
 }
 
+@test "remedies for a message that the spool has set aside" {
+	follow_table <<-'END'
+		given send --spool kept --port 1 --connect-timeout 0.1 -e amq.direct -r $q --require-route hi
+		{spool flush=>queue bind QUEUE amq.direct $q && \1 kept && \2} kept :: then use (.*) and (.*) :: QUEUE: hi
+	END
+}
+
 @test "remedies for the connection and the command line" {
 	local login=${AMQP_URL#*://} address=${AMQP_URL##*@}
 	login=${login%@*}

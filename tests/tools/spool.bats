@@ -75,7 +75,7 @@ waiting() { find kept/new -type f | wc -l; }
 	keep emit_log_direct --spool kept -e "$q-logs" --durable --arg alternate-exchange=amq.match error x
 	keep send --spool kept -q "$q" hello
 	run -1 spool flush kept
-	[[ $output == 'spool flush: moved message '*'/failed: no queue takes it: NO_ROUTE; fix the cause, then use spool retry' ]]
+	[[ $output == 'spool flush: moved message '*'/failed: no queue takes it: NO_ROUTE; fix the cause, then use spool retry and spool flush' ]]
 	await_depth 10 2 "$q"
 	run -78 queue declare --queue-type=classic "$q"
 	emit_log_direct -e "$q-logs" --declare=strict --durable --arg alternate-exchange=amq.match error x
