@@ -94,6 +94,7 @@ def shown(name, *extensions, line="cannot verify localhost: [^;]*$", **how):
 UNTIL_2 = ["receive", "-q", "q", "-c", "1", "-W", "2"]
 UNVERIFIED = "warning: the broker's certificate is not verified"
 UNTRUSTED = r"cannot verify localhost: .* \(untrusted CA\); pass the broker's CA with --tls-ca$"
+OTHER_CA = UNTRUSTED.rstrip("$") + ", in one file with the management API's if they differ$"
 NO_TLS = "the server does not speak TLS; check the port, or use an amqp:// URL"
 
 SCENES = [
@@ -102,11 +103,11 @@ SCENES = [
     scene("the system's authorities", server(GOOD), 76, UNTRUSTED, url=PLAIN_URL),
     scene("an intermediate authority's root", server(CHAINED), 0),
     scene("an intermediate authority", server(CHAINED), 0, url=PLAIN_URL + f"?cacertfile={HERE}/chained-ca.pem"),
-    scene("an intermediate authority that issued another certificate", server(GOOD), 76, UNTRUSTED,
+    scene("an intermediate authority that issued another certificate", server(GOOD), 76, OTHER_CA,
           url=PLAIN_URL + f"?cacertfile={HERE}/chained-ca.pem"),
     scene("an intermediate authority among the system's", server(CHAINED), 76, UNTRUSTED, url=PLAIN_URL,
           env={"SSL_CERT_FILE": f"{HERE}/chained-ca.pem"}),
-    shown("of another authority", issuer="theirs", line=UNTRUSTED),
+    shown("of another authority", issuer="theirs", line=OTHER_CA),
     shown("of another host", "subjectAltName=DNS:elsewhere.example"),
     shown("of every host", "subjectAltName=DNS:*"),
     shown("of a part of the name", "subjectAltName=DNS:loc*host"),

@@ -104,13 +104,31 @@ ready_is() { # COUNT ARG...
 @test "SSL_CERT_FILE and SSL_CERT_DIR name the trusted authorities, unless --tls-ca does" {
 	AMQP_MANAGEMENT_URL=https://localhost:$https
 	run -76 queue list
-	[[ $output == *"; pass the server's CA with --tls-ca" ]]
+	[[ $output == *"; pass the server's CA with --tls-ca, in one file with the broker's if they differ" ]]
 	SSL_CERT_FILE=$tls/ca.pem queue list
 	mkdir trusted
 	cp "$tls/ca.pem" trusted
 	openssl rehash trusted
 	SSL_CERT_DIR=$PWD/trusted exchange list
 	SSL_CERT_FILE=$tls/ca.pem SSL_CERT_DIR=$PWD/trusted run -76 queue list --tls-ca "$tls/other-ca.pem"
+}
+
+@test "if the broker and the API have different authorities, the hints lead to one file with both" {
+	command -v socat >/dev/null || skip "no socat"
+	local address=${AMQP_URL##*@}
+	spawn forward socat -d -d "OPENSSL-LISTEN:$spare,bind=127.0.0.1,verify=0,fork,cert=$tls/server-other-ca.pem,key=$tls/server-other-ca.key" \
+		"TCP:${address%%/*}"
+	await_log 'listening on' forward.err
+	queue declare authorities
+	AMQP_URL=amqps${AMQP_URL:4:-${#address}}localhost:$spare/${address#*/} AMQP_MANAGEMENT_URL=https://localhost:$https
+	run -76 queue stat 'authorit*'
+	[[ $output == *"; pass the broker's CA with --tls-ca" ]]
+	run -76 queue stat --tls-ca "$tls/other-ca.pem" 'authorit*'
+	[[ $output == *"; pass the server's CA with --tls-ca, in one file with the broker's if they differ" ]]
+	run -76 queue stat --tls-ca "$tls/ca.pem" 'authorit*'
+	[[ $output == *"; pass the broker's CA with --tls-ca, in one file with the management API's if they differ" ]]
+	cat "$tls/ca.pem" "$tls/other-ca.pem" >both.pem
+	[ "$(queue stat --tls-ca both.pem 'authorit*')" = 'authorities 0 0' ]
 }
 
 @test "the hint for --tls-ca is not given for a wrong host name" {

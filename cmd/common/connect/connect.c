@@ -41,8 +41,10 @@ static bool		 keep_trying;
 bool			 connect_verbose, connect_never_prompts;
 enum connect_keep_trying connect_keeps_trying;
 
+#define PASS_CA "; pass the broker's CA with --tls-ca"
+
 static struct rmq_advice advice = {
-	.untrusted_ca = "; pass the broker's CA with --tls-ca",
+	.untrusted_ca = PASS_CA,
 	.no_password = "; use --password-file or --ask-password",
 };
 
@@ -369,6 +371,8 @@ make_config(const char *program)
 
 	if (wait_time != 0 && connect_keeps_trying != KEEP_TRYING_NEVER)
 		advice.refused = CAUSES_ADVICE;
+	if (urls.uris[0].cacertfile != NULL)	/* Replacing that file could lock out the management API. */
+		advice.untrusted_ca = PASS_CA ", in one file with the management API's if they differ";
 	return (struct rmq_config){
 		.uris = urls.uris,
 		.nuris = urls.count,

@@ -265,7 +265,8 @@ explain(CURLcode code, const char *details, struct rmq_error *error)
 	if (is_cut_handshake(code, details))
 		return rmq_fail(error, RMQ_UNAVAILABLE, 0, "the server closed the connection during the TLS handshake");
 	if (is_untrusted(code))
-		return rmq_fail(error, status, 0, "%s; pass the server's CA with --tls-ca", text);
+		return rmq_fail(error, status, 0, "%s; pass the server's CA with --tls-ca, in one file with the "
+		    "broker's if they differ", text);
 	if (*proxy_variable == '\0')
 		return rmq_fail(error, status, 0, "%s", text);
 	if (is_proxy_unreachable(code))
