@@ -28,7 +28,8 @@ check_erased_results(const struct rpc_run *run)
 		return;
 	if (fstat(run->out.fd, &st) == 0 && st.st_size == 0)
 		HINT_ONCE("warning: the output lacks the results of %ju earlier line%s; if > has erased them, delete "
-		    "'%s' to start over, and use >>", done, plural(done), run->checkpoint.state.path);
+		    "'%s' to start over, move the output and the reject file aside, and use >>", done, plural(done),
+		    run->checkpoint.state.path);
 }
 
 bool
@@ -41,7 +42,8 @@ rpc_open_mark(struct rpc_run *run)
 	check_erased_results(run);
 	if (c->resumed && rpc_mark_is_at_end(run)) {
 		if (connect_verbose || tool_has_terminal())
-			tool_warn("the batch is finished; to run it again, delete '%s'", c->state.path);
+			tool_warn("the batch is finished; to run it again, delete '%s', and move the output and the "
+			    "reject file aside", c->state.path);
 		return false;
 	}
 	if (c->state.path == NULL || c->state.saved)

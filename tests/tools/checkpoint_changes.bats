@@ -53,7 +53,7 @@ send_in_two_runs() { # BEFORE AFTER OPTION...
 	overwrite_byte 2000
 	echo 1002 >>file
 	run -78 resume -l
-	[[ $output == *": the file's content has changed; delete the checkpoint to start over (1001 lines were done)" ]]
+	[[ $output == *": the file's content has changed; delete the checkpoint to start over (1001 lines were done), and move any reject file aside" ]]
 	[ "$(depth "$q")" = 1001 ]
 }
 
@@ -76,7 +76,7 @@ send_in_two_runs() { # BEFORE AFTER OPTION...
 	resume -0
 	: >file
 	run -78 resume -0
-	[[ $output == *' (1 message was done)' ]]
+	[[ $output == *' (1 message was done), and move any reject file aside' ]]
 }
 
 # bats test_tags=slow
@@ -151,7 +151,7 @@ send_in_two_runs() { # BEFORE AFTER OPTION...
 	[ "$(json 'it["records"]' state)" = 3 ]
 	overwrite_byte 1500
 	run -78 batch
-	[[ $output == *"content has changed; "*" (3 lines were done)" ]]
+	[[ $output == *"content has changed; "*" (3 lines were done), and move the output and the reject file aside" ]]
 }
 
 @test "a checksum or a reply queue of the wrong form is damage" {

@@ -54,7 +54,7 @@ has_passed() { grep -qs "\"records\": $1," state; } # LINES
 	run -0 batch --port 1
 	[ -z "$output" ]
 	run -0 batch -v
-	[ "$output" = "rpc-call: the batch is finished; to run it again, delete 'state'" ]
+	[ "$output" = "rpc-call: the batch is finished; to run it again, delete 'state', and move the output and the reject file aside" ]
 	echo bad >>in
 	run -1 batch
 	[ "$output" = "rpc-call: line 2 ('bad') failed with exit status 1" ]
@@ -145,18 +145,48 @@ has_passed() { grep -qs "\"records\": $1," state; } # LINES
 }
 
 @test "an output file that is deleted during the run gives 74, and the advice brings its results back" {
-	write_input a slow
+	write_input bad slow
 	spawn_batch
 	await 10 has_passed 1
 	rm results
 	touch go
 	expect_status 74 caller
-	grep -F "standard output: its file was deleted; if the results up to line 1 are lost, delete 'state' to" caller.err
+	grep -F "standard output: its file was deleted; if the results up to line 1 are lost, delete 'state' to start over, and move the reject file aside" caller.err
 	run -1 grep 'same command' caller.err
 	has_passed 1
 	rm state
-	batch
+	mv failed failed.old
+	run -1 batch
 	cmp in results
+	[ "$(<failed)" = bad ]
+}
+
+@test "the advice for starting over doubles neither results nor rejected lines" {
+	write_input a bad
+	run -1 batch
+	write_input b bad
+	run -78 batch
+	[[ $output == *'delete the checkpoint to start over (2 lines were done), and move the output and the reject file aside' ]]
+	rm state
+	mkdir aside
+	mv results failed aside
+	run -1 batch
+	[ "$(xargs <results), $(<failed)" = 'b bad, bad' ]
+}
+
+@test "a stopped batch that writes to a pipe is told to append the remaining results" {
+	write_input a slow
+	mkfifo pipe
+	spawn compressor sh -c 'exec gzip <pipe >results.gz'
+	spawn caller sh -c 'exec rpc-call "$@" >pipe' sh "${options[@]}"
+	await 10 has_passed 1
+	kill -TERM "$caller_pid"
+	expect_status 143 caller
+	expect_status 0 compressor
+	grep -F '; the same command prints only the remaining results, so append them to the earlier ones' caller.err
+	touch go
+	rpc-call "${options[@]}" | gzip >>results.gz
+	gunzip <results.gz | cmp - in
 }
 
 @test "a stopped batch that writes with > is told to use >>, and only a terminal is warned of erased results" {
@@ -171,7 +201,7 @@ has_passed() { grep -qs "\"records\": $1," state; } # LINES
 	[[ $output != *warning* ]]
 	cmp in caller.out
 	run -0 on_terminal "rpc-call ${options[*]} >results"
-	[[ $output == *"warning: the output lacks the results of 2 earlier lines; if > has erased them, delete 'state' to start over, and use >>"* ]]
+	[[ $output == *"warning: the output lacks the results of 2 earlier lines; if > has erased them, delete 'state' to start over, move the output and the reject file aside, and use >>"* ]]
 	run -0 sh -c 'exec rpc-call "$@" >results' sh "${options[@]}"
 	[ -z "$output" ]
 }

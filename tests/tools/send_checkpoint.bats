@@ -77,7 +77,7 @@ teardown() { end_spawned; }
 	mv file file.1
 	printf 'one\ntwo\nnew\n' >file
 	run -78 send -q rotate -l -f file --checkpoint state
-	[ "$output" = "send: cannot resume 'file' from checkpoint 'state': the file was replaced; delete the checkpoint to start over (2 lines were done)" ]
+	[ "$output" = "send: cannot resume 'file' from checkpoint 'state': the file was replaced; delete the checkpoint to start over (2 lines were done), and move any reject file aside" ]
 	run -0 send -q rotate -l -f file.1 --checkpoint state
 	: >state
 	run -0 send -q rotate -l -f file --checkpoint state
@@ -88,10 +88,10 @@ teardown() { end_spawned; }
 	run -0 send -q cut -l -f file --checkpoint state
 	: >file
 	run -78 send -q cut -l -f file --checkpoint state
-	[ "$output" = "send: cannot resume 'file' from checkpoint 'state': the file was truncated; delete the checkpoint to start over (2 lines were done)" ]
+	[ "$output" = "send: cannot resume 'file' from checkpoint 'state': the file was truncated; delete the checkpoint to start over (2 lines were done), and move any reject file aside" ]
 	printf 'two\none\nmore\n' >file
 	run -78 send -q cut -l -f file --checkpoint state
-	[ "$output" = "send: cannot resume 'file' from checkpoint 'state': the file's content has changed; delete the checkpoint to start over (2 lines were done)" ]
+	[ "$output" = "send: cannot resume 'file' from checkpoint 'state': the file's content has changed; delete the checkpoint to start over (2 lines were done), and move any reject file aside" ]
 	[ "$(depth cut)" = 2 ]
 }
 

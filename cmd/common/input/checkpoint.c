@@ -142,9 +142,10 @@ static _Noreturn void
 refuse_file(const struct checkpoint *c, const struct saved *s, const char *why)
 {
 	bool are_lines = c->in->delimiter == '\n' && s->lines == s->records;
+	const char *appended = c->kind == CHECKPOINT_BATCH ? "the output and the reject file" : "any reject file";
 
-	state_refuse(&c->state, "%s; delete the checkpoint to start over (%jd %s%s done)", why, (intmax_t)s->records,
-	    are_lines ? "line" : "message", s->records == 1 ? " was" : "s were");
+	state_refuse(&c->state, "%s; delete the checkpoint to start over (%jd %s%s done), and move %s aside", why,
+	    (intmax_t)s->records, are_lines ? "line" : "message", s->records == 1 ? " was" : "s were", appended);
 }
 
 static void
