@@ -123,7 +123,8 @@ cannot_be_made(const struct reply_queue *q, const struct rmq *mq)
 	case RMQ_SETUP_LATE:
 		return rmq_is_outage(rmq_error(mq)->status);
 	default:
-		return was_refused(mq) && !q->is_reused;	/* A reused name may be the cause. */
+		/* An earlier run's queue is also refused if it has another type, and a new one may still succeed. */
+		return was_refused(mq) && !q->is_reused;
 	}
 }
 
