@@ -125,6 +125,7 @@ struct rmq_event {
 	uint64_t	 cookie;	/* identifies the message that failed, or the request that is answered */
 	bool		 given_up;		/* for RMQ_NACKED: the message will not be sent again */
 	bool		 taken_back;	/* for RMQ_LOST: only the deliveries were lost; the connection is still open */
+	bool		 lacks_confirm;	/* for RMQ_LOST: we dropped the connection, as the broker confirmed nothing */
 	bool		 vanished;		/* for RMQ_MADE: the queue existed on an earlier connection */
 	bool		 rebound;		/* for RMQ_MADE: the session has bindings for that queue */
 	int64_t		 heard_at;		/* for RMQ_LOST: when the last byte arrived, which may be long before */

@@ -52,8 +52,10 @@ follow_link(struct publisher *p, const struct rmq_event *e)
 		tool_warn("%s%s", words, t->plan->target_label);
 	else if (e->type == RMQ_LOST && !p->closing && !rmq_failed(t->session))
 		t->unreported_loss = p->link.lost;
-	if (e->type == RMQ_LOST && !rmq_failed(t->session))
+	if (e->type == RMQ_LOST && !rmq_failed(t->session)) {
 		t->resent += rmq_counts(t->session).in_doubt;
+		t->lacked_confirm = e->lacks_confirm;
+	}
 	t->stalled = !p->link.up || p->link.blocked[0] != '\0';
 	if (e->type == RMQ_READY && t->state == TARGET_OPENING)
 		t->state = TARGET_OPEN;

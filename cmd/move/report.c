@@ -135,7 +135,8 @@ report_doubts(const struct mover *m, const struct move_facts *f, const struct mo
 	if (f->redelivered > 0 && f->publishes)
 		tool_warn(TWICE("arrived"), "the broker redelivers messages", f->redelivered, plural(f->redelivered));
 	if (v->resent > 0)
-		tool_warn(TWICE("arrived"), "the connection to the target was lost", v->resent, plural(v->resent));
+		tool_warn(TWICE("arrived"), m->to->lacked_confirm ? "the target did not confirm in time" :
+		    "the connection to the target was lost", v->resent, plural(v->resent));
 	if (f->rerouted > 0)
 		tool_warn(TWICE("arrived"), "a return exchange vanished", f->rerouted, plural(f->rerouted));
 	if (mention_losses && m->unreported_loss != NULL)

@@ -35,6 +35,7 @@ struct move_target {
 	bool		 stopping;	/* set by the caller when nothing more will be submitted */
 	uint64_t	 nacks;		/* basic.nacks from the target, including those of retries */
 	uint64_t	 resent;	/* copies that were resent after a lost connection, and may arrive twice */
+	bool		 lacked_confirm;	/* the last such connection was dropped for lack of a confirm */
 	const char	*unreported_loss;	/* why its connection was lost, unless that was printed; or NULL */
 	uint64_t	 unrouted;	/* messages that no queue took, and that count as moved */
 };

@@ -187,13 +187,16 @@ check_target(struct caller *c, const struct rmq_event *e)
 }
 
 static void
-on_lost(struct caller *c, struct rmq_bytes why)
+on_lost(struct caller *c, const struct rmq_event *e)
 {
+	const char *verb = e->lacks_confirm ? "dropped" : "lost";
+
 	if (in_doubt(c) && c->replies > 0)
-		fail(c, EX_TEMPFAIL, "lost the connection, so further replies may be missing: %.*s", RMQ_TEXT(why));
+		fail(c, EX_TEMPFAIL, "%s the connection, so further replies may be missing: %.*s", verb,
+		    RMQ_TEXT(e->text));
 	else if (in_doubt(c))
-		fail(c, EX_TEMPFAIL, "lost the connection before %s replied, so the request may have run: %.*s",
-		    c->what->name, RMQ_TEXT(why));
+		fail(c, EX_TEMPFAIL, "%s the connection before %s replied, so the request may have run: %.*s", verb,
+		    c->what->name, RMQ_TEXT(e->text));
 }
 
 /* Returns whether a reply counts, and notes that its host has replied. */
@@ -296,7 +299,7 @@ on_event(struct caller *c, const struct rmq_event *e)
 		fail(c, EX_DATAERR, "cannot send the request: %.*s", RMQ_TEXT(e->text));
 		break;
 	case RMQ_LOST:
-		on_lost(c, e->text);
+		on_lost(c, e);
 		break;
 	default:
 		break;

@@ -10,6 +10,7 @@
 #include "worker/check.h"
 #include "worker/dispatch.h"
 #include "worker/notify.h"
+#include "worker/outcome/reply.h"
 #include "worker/report.h"
 #include "worker/stop.h"
 #include "worker/turns.h"
@@ -57,7 +58,7 @@ next_deadline(const struct worker *w)
 	    backlog_deadline(w), stall_deadline(w), unsettled_deadline(w->unsettled), queues_deadline(w), fleet_time(w),
 	    check_deadline(w), joblog_deadline(&w->outcomes.log), notify_time(), progress_time(),
 	    downstream_deadline(&w->outcomes.downstream), captures_deadline(&w->outputs.captures),
-	    skipped_deadline(&w->outcomes.skipped) };
+	    skipped_deadline(&w->outcomes.skipped), reply_deadline(&w->outcomes) };
 	int64_t when = -1;
 
 	for (size_t i = 0; i < sizeof all / sizeof *all; i++)

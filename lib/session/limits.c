@@ -88,6 +88,7 @@ limits_outcome(struct rmq *mq, bool ack)
 		return;
 	*n = (struct nack_streak){ .frames = 1, .since = rmq_now(), .reconnecting = true,
 	    .reconnects = n->reconnects < STREAK_DOUBLINGS ? n->reconnects + 1 : STREAK_DOUBLINGS };
+	mq->lacks_confirm = true;
 	connection_down(&mq->connection, RMQ_UNAVAILABLE, 0,
 	    "%s refuses every message: a queue is full, or its node is down", mq->connection.peer);
 }

@@ -319,6 +319,7 @@ recovery_down(struct rmq *mq)
 	forget_connection(mq, &e);
 	if (voids)
 		session_lost(mq, loss.text, false);
+	mq->lacks_confirm = false;
 	if (was_up)
 		channel_relapse(mq);
 	mq->ready_at = SESSION_NEVER;	/* also of a channel that was being closed */
@@ -363,6 +364,7 @@ reply_timers(struct rmq *mq, int64_t now)
 		keep_trying_advise(mq);
 	} else if (movement_is_overdue(p, WAIT_CONFIRM, now) && !session_blocked(mq)) {
 		limits_await_recovery(mq, WAIT_READY);
+		mq->lacks_confirm = true;
 		give_up(mq, "timed out waiting for a confirm");
 	}
 }

@@ -108,7 +108,7 @@ session_lost(struct rmq *mq, const char *why, bool taken_back)
 	snprintf(mq->lost_text, sizeof mq->lost_text, "%s", why);
 	session_event(mq, (struct rmq_event){
 	    .type = RMQ_LOST, .text = rmq_bytes(mq->lost_text), .taken_back = taken_back,
-	    .heard_at = mq->connection.last_received, .refusal = refusal,
+	    .heard_at = mq->connection.last_received, .refusal = refusal, .lacks_confirm = mq->lacks_confirm,
 	    .idle_ms = mq->connection.idle_ms, .code = taken_back ? 0 : mq->connection.error.code });
 }
 

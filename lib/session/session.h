@@ -130,6 +130,7 @@ struct rmq {
 	bool		 reopened;		/* the channel, on this connection */
 	bool		 closing, flow_off, blocked_told, paused, stocked;
 	bool		 resubscribing;		/* after RMQ_LOST with taken_back, until RMQ_READY */
+	bool		 lacks_confirm;		/* the connection is being dropped because nothing is confirmed */
 	bool		 delivered;		/* something, on this channel */
 	bool		 looked;		/* the caller took all that came */
 	bool		 failure_noted;		/* who waits was told not to, once */

@@ -59,9 +59,11 @@ begun_twice() { [ "$(grep -c begin log)" -eq 2 ]; }
 	touch go
 	await_log "has blocked publishing: low on memory; replies are held" s.err 20
 	held
+	sleep 5 # after which a reply that its own queue delays gets a warning
 	has_memory
 	expect_status 0 c 30
 	[ "$(<c.out)" = request ]
+	run -1 grep 'has waited' s.err
 	kill -TERM "$s_pid"
 	expect_status 0 s
 }

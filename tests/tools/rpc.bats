@@ -497,13 +497,22 @@ worker: cannot run ./missing: No such file or directory" ]
 	[ "$(grep -o 'amq.rabbitmq.reply-to\\x13c0-[0-9a-f]\{16\}' turns.out | sort -u | wc -l)" = 2 ]
 }
 
+rejected_replies_are() { # N
+	[ "$(grep -c "cannot send the reply to 'answers_$q': the caller's queue rejected it, and may be full or on a node that is down; acknowledging the request anyway" s.err)" = "$1" ]
+}
+
 # bats test_tags=slow
-@test "the caller's queue is full: said, and the request is done" {
+@test "the caller's queue is full: a series of replies gets one warning, and each request is done" {
 	declare_queue "answers_$q" '{"x-max-length": 1, "x-overflow": "reject-publish"}'
 	send -q "answers_$q" full
 	serve 'cat'
 	send -q "$q" -t "answers_$q" x
-	await_log "cannot send the reply to 'answers_$q': the caller's queue rejected it, and may be full or on a node that is down; acknowledging the request anyway" s.err 20
+	await_log "warning: the reply to 'answers_$q' has waited for 5 s, and can hold up other requests; that queue may be full, or on a node that is down" s.err
+	[ "$(rpc-call -q "$q" -W 60 healthy)" = healthy ]
+	send -q "$q" -t "answers_$q" y
+	[ "$(rpc-call -q "$q" -W 60 healthy)" = healthy ]
+	await 60 rejected_replies_are 2
+	[ "$(grep -c 'has waited' s.err)" = 1 ]
 	await 10 requests_are 0
 	stop_server
 	drop "answers_$q"

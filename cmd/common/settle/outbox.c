@@ -33,6 +33,7 @@ struct outbox {
 	/* Messages up to this number were sent on a connection that was dropped. */
 	uint64_t	 aborted_through;
 	uint64_t	 nacked_through;	/* the highest number of a message that the broker has nacked */
+	bool		 lacks_confirm;	/* why the last connection ended, as in struct rmq_event */
 	bool		 closing, closed, disconnected;
 	struct rmq_error error;
 };
@@ -121,7 +122,7 @@ take_outcome(struct outbox *o, uint64_t cookie, enum outbox_event_type type, str
 	TAILQ_FOREACH(m, &o->in_flight, next)
 		if (m->cookie == cookie) {
 			*event = (struct outbox_event){ .type = type, .owner = m->owner, .error = &o->error,
-			    .submitted_at = m->submitted_at };
+			    .submitted_at = m->submitted_at, .lacks_confirm = o->lacks_confirm };
 			outbox_cancel(m);
 			return true;
 		}
@@ -150,8 +151,11 @@ handle(struct outbox *o, const struct rmq_event *e, struct outbox_event *event)
 	case RMQ_BLOCKED:
 		tool_warn("%s; %s are held", words, o->contents);
 		return false;
+	case RMQ_LOST:
+		o->disconnected = true;
+		o->lacks_confirm = e->lacks_confirm;
+		return false;
 	default:
-		o->disconnected |= e->type == RMQ_LOST;
 		o->closed |= e->type == RMQ_CLOSED;
 		return false;
 	}
@@ -221,6 +225,14 @@ struct rmq *
 outbox_session(const struct outbox *o)
 {
 	return o != NULL ? o->mq : NULL;
+}
+
+void *
+outbox_oldest(const struct outbox *o)
+{
+	const struct outbox_message *oldest = o != NULL ? TAILQ_FIRST(&o->in_flight) : NULL;
+
+	return oldest != NULL ? oldest->owner : NULL;
 }
 
 bool

@@ -31,6 +31,7 @@ struct outbox_event {
 	enum outbox_event_type	 type;
 	void			*owner;		/* the pointer given to outbox_submit() */
 	int64_t			 submitted_at;	/* when the message was submitted */
+	bool			 lacks_confirm;	/* for OUTBOX_ABORTED: as in the last RMQ_LOST */
 	const struct rmq_error	*error;		/* valid until the next outbox_next() */
 };
 
@@ -55,6 +56,7 @@ void		 outbox_reset(struct outbox *o);	/* drops the connection and aborts the me
 /* Fetches the next event.  Call it in each loop iteration until it returns false. */
 bool		 outbox_next(struct outbox *o, struct outbox_event *event);
 struct rmq	*outbox_session(const struct outbox *o);	/* the session to poll; NULL while closed */
+void		*outbox_oldest(const struct outbox *o);		/* the owner of the oldest message in flight, or NULL */
 bool		 outbox_connected(const struct outbox *o);	/* true once connected, with all declarations done */
 bool		 outbox_blocked(const struct outbox *o);	/* true while a broker alarm blocks publishing */
 bool		 outbox_nacked(const struct outbox *o);		/* true until the nacked messages have their outcomes */

@@ -56,6 +56,7 @@ struct outcomes {
 	struct unanswered unanswered;
 	struct joblog	 log;
 	struct outbox	*replies;
+	int64_t		 late_replies_until;	/* a reply that is late before this time gets no warning of its own */
 	struct forward_mode forward;
 	struct downstream downstream;
 	/*

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* See reply.h. */
 
+#include <sys/param.h>
+
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,6 +16,8 @@
 #include "worker/outcome/reply.h"
 
 enum { MAX_LOSSES = 2 };
+enum { LATE_MS = 5000 };
+enum { SERIES_GAP_MS = 60000 };	/* Late replies with shorter gaps are one series, which gets one warning. */
 
 struct reply {
 	char		 to[256], id[256];
@@ -23,6 +27,9 @@ struct reply {
 	char		 error[400];	/* the error that the reply reports; "": none */
 	bool		 no_body;	/* the body could not be sent */
 	unsigned	 losses;	/* connections lost while this reply was unconfirmed */
+	bool		 lacked_confirm;	/* we dropped one of those ourselves, for lack of a confirm */
+	int64_t		 waiting_since;	/* as the oldest reply in flight, without progress; 0: it is not timed */
+	bool		 is_late;	/* that wait has reached LATE_MS */
 };
 
 /* The server of https://www.rabbitmq.com/tutorials/tutorial-six-python.  fib(92) is the last that fits in 64 bits. */
@@ -178,6 +185,8 @@ finish(struct outcomes *o, struct task *t, const char *why_lost)
 		tool_warn("%s: cannot send the reply to '%.*s': %s; acknowledging the request anyway", task_called(t),
 		    (int)t->reply->to_len, t->reply->to, why_lost);
 	o->counters->active_at = rmq_now();
+	if (t->reply->is_late)
+		o->late_replies_until = rmq_now() + SERIES_GAP_MS;
 	if (argument_is_empty(t->argument)) {
 		attempt_skip(o, t);
 		return;
@@ -202,6 +211,18 @@ drop_body(struct outcomes *o, struct task *t, const char *why)
 }
 
 static void
+on_aborted(struct outcomes *o, struct task *t, bool lacks_confirm)
+{
+	struct reply *r = t->reply;
+
+	r->waiting_since = 0;
+	r->lacked_confirm |= lacks_confirm;
+	if (++r->losses >= MAX_LOSSES)
+		finish(o, t, r->lacked_confirm ? "it was sent twice, and the broker did not confirm it" :
+		    "the connection was lost twice while sending it");
+}
+
+static void
 on_event(struct outcomes *o, const struct outbox_event *e)
 {
 	struct task *t = e->owner;
@@ -223,8 +244,7 @@ on_event(struct outcomes *o, const struct outbox_event *e)
 		drop_body(o, t, e->error->text);
 		break;
 	case OUTBOX_ABORTED:
-		if (++t->reply->losses >= MAX_LOSSES)
-			finish(o, t, "the connection was lost twice while sending it");
+		on_aborted(o, t, e->lacks_confirm);
 		break;
 	case OUTBOX_DISCONNECTED:
 		outbox_reset(o->replies);	/* a reconnect would resend all replies together, not singly */
@@ -250,15 +270,12 @@ send_reply(struct outcomes *o, struct task *t)
 		send_reply(o, t);
 }
 
-void
-reply_run(struct outcomes *o)
+static void
+send_replies(struct outcomes *o)
 {
 	bool in_flight = false, suspect = false;
 	struct task *t, *following;
-	struct outbox_event e;
 
-	while (outbox_next(o->replies, &e))
-		on_event(o, &e);
 	SCHEDULE_FOREACH_IN(t, o->schedule, TASK_REPLYING) {
 		in_flight |= t->outgoing != NULL;
 		suspect |= t->outgoing != NULL && t->reply->losses > 0;
@@ -272,4 +289,61 @@ reply_run(struct outcomes *o)
 		in_flight = true;
 		send_reply(o, t);
 	}
+}
+
+static void
+report_late(struct outcomes *o, const struct task *t, int64_t now)
+{
+	if (now >= o->late_replies_until)
+		tool_warn("warning: the reply to '%.*s' has waited for %d s, and can hold up other requests; "
+		    "that queue may be full, or on a node that is down", (int)t->reply->to_len, t->reply->to,
+		    LATE_MS / 1000);
+	o->late_replies_until = now + SERIES_GAP_MS;
+}
+
+/*
+ * Only the oldest reply is timed, because the outbox reports confirms in order.  Its queue is not to blame for an
+ * alarm, which has its own warning, or for the time that a large reply takes on a slow link.
+ */
+static void
+time_oldest(struct outcomes *o, int64_t now)
+{
+	const struct task *t = outbox_oldest(o->replies);
+	struct reply *r;
+
+	if (t == NULL || t->reply->is_late)
+		return;
+	r = t->reply;
+	if (outbox_blocked(o->replies)) {
+		r->waiting_since = 0;
+		return;
+	}
+	if (r->waiting_since == 0)
+		r->waiting_since = now;
+	if (now >= r->waiting_since + LATE_MS && !outbox_nacked(o->replies))
+		r->waiting_since = MAX(r->waiting_since, rmq_progress(outbox_session(o->replies)).uploaded_at);
+	r->is_late = now >= r->waiting_since + LATE_MS;
+	if (r->is_late)
+		report_late(o, t, now);
+}
+
+void
+reply_run(struct outcomes *o)
+{
+	struct outbox_event e;
+
+	while (outbox_next(o->replies, &e))
+		on_event(o, &e);
+	send_replies(o);
+	time_oldest(o, rmq_now());
+}
+
+int64_t
+reply_deadline(const struct outcomes *o)
+{
+	const struct task *t = outbox_oldest(o->replies);
+
+	if (t == NULL || t->reply->is_late || t->reply->waiting_since == 0)
+		return -1;
+	return t->reply->waiting_since + LATE_MS;
 }

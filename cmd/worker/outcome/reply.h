@@ -7,6 +7,8 @@
  *
  * RabbitMQ 3.10 and 4.0 close the connection for some addresses that begin with amq.rabbitmq.reply-to.  A reply that
  * was in flight when the connection was lost is therefore resent alone, and is given up if that happens again.
+ *
+ * All replies share one connection, so one that its queue does not take holds up the others.  It gets a warning.
  */
 #ifndef REPLY_H
 #define REPLY_H
@@ -20,5 +22,6 @@ void	reply_with_result(struct outcomes *o, struct task *t);
 /* Replies with `error' to a request whose job never ran. */
 void	reply_with_error(struct outcomes *o, struct task *t, const char *error);
 void	reply_run(struct outcomes *o);	/* call in each loop iteration */
+int64_t	reply_deadline(const struct outcomes *o);	/* when reply_run() is due at the latest; -1: never */
 
 #endif
