@@ -20,7 +20,7 @@
 enum { CONNECT_MS = 2000 };	/* the time limit for connecting over AMQP, which may be unreachable */
 enum { CONSUMERS_MS = 2000 };	/* the time limit for listing consumers, which only refines the rates */
 enum { MAX_LEADERLESS = 2 };	/* how many queues without a leader are counted; each can take 5 s */
-enum { SHORT_LIST = 50 };
+enum { SHORT_LIST = 50 };	/* a terminal's table of up to this many queues gets current counts over AMQP */
 enum { SORT_NAME, SORT_TYPE, SORT_FIRST_METRIC };
 
 static const char *const sort_keys[] = { "name", "type", "ready", "unacked", "consumers", "in", "out", NULL };
