@@ -71,7 +71,7 @@ begin_printing(struct task *t)
 {
 	if (t->output.printout == NULL || t->result.reason == REASON_OUTPUT_CUT)
 		return false;
-	return printout_end(t->output.printout);
+	return printer_job_ended(t->output.printout);
 }
 
 /* A job that the shutdown has terminated is requeued, even if it exits with 0. */
@@ -91,7 +91,7 @@ awaits_writers(struct task *t, int64_t now)
 {
 	if (t->output.captured == NULL || t->result.reason != REASON_NONE)
 		return false;
-	return captured_await_writers(t->output.captured, t->result.code == 0, now);
+	return captures_await_writers(t->output.captured, t->result.code == 0, now);
 }
 
 static void
@@ -120,7 +120,7 @@ static void
 warn_of_writer(const struct task *t)
 {
 	static bool warned;
-	int64_t dropped = captured_dropped(t->output.captured);
+	int64_t dropped = captures_dropped(t->output.captured);
 
 	if (!warned)
 		tool_warn("warning: %s: a background process keeps its output open, so only what was written before "
@@ -141,7 +141,7 @@ end_awaited_jobs(struct worker *w, int64_t now)
 		captures_stop(&w->outputs.captures, shutdown_grace_left_ms(&w->shutdown, now), now);
 	while ((t = captures_next_ready(&w->outputs.captures, now)) != NULL) {
 		w->counters.active_at = now;
-		if (captured_gave_up(t->output.captured))
+		if (captures_gave_up(t->output.captured))
 			warn_of_writer(t);
 		log_extend(t);
 		end_job(w, t, false, now);

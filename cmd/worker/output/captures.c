@@ -77,7 +77,7 @@ captures_next_oversized(struct captures *captures, int64_t now)
 	if (captures->size_check_at == -1 || now < captures->size_check_at)
 		return NULL;
 	TAILQ_FOREACH(c, &captures->incomplete, link) {
-		int64_t size = c->limited ? captured_size(c) : -1;
+		int64_t size = c->limited ? captures_size(c) : -1;
 
 		if (size > JOB_OUTPUT_MAX) {
 			c->limited = false;
@@ -92,10 +92,10 @@ captures_next_oversized(struct captures *captures, int64_t now)
 
 /* The size is read first, so that it has as little as possible of what a writer adds after the exit. */
 bool
-captured_await_writers(struct captured *c, bool succeeded, int64_t now)
+captures_await_writers(struct captured *c, bool succeeded, int64_t now)
 {
 	bool forwards = c->use == CAPTURE_FORWARD;
-	int64_t size = captured_size(c);
+	int64_t size = captures_size(c);
 
 	if ((forwards && !succeeded) || size == -1 || !output_file_has_writer(&c->file))
 		return false;
@@ -115,7 +115,7 @@ captures_next_ready(struct captures *captures, int64_t now)
 			continue;
 		if (!output_file_has_writer(&c->file))
 			c->wait = WAIT_NONE;
-		else if (!writers_keep_waiting(&c->writers, captured_size(c), now))
+		else if (!writers_keep_waiting(&c->writers, captures_size(c), now))
 			c->wait = WAIT_GIVEN_UP;
 		if (c->wait != WAIT_RUNNING)
 			return c->owner;
@@ -146,15 +146,15 @@ captures_deadline(const struct captures *captures)
 }
 
 bool
-captured_gave_up(const struct captured *c)
+captures_gave_up(const struct captured *c)
 {
 	return c->wait == WAIT_GIVEN_UP;
 }
 
 int64_t
-captured_dropped(const struct captured *c)
+captures_dropped(const struct captured *c)
 {
-	return captured_gave_up(c) ? MAX(c->writers.size - c->writers.size_at_exit, 0) : 0;
+	return captures_gave_up(c) ? MAX(c->writers.size - c->writers.size_at_exit, 0) : 0;
 }
 
 static void
@@ -184,7 +184,7 @@ check_room(struct captured *complete)
 }
 
 int
-captured_complete(struct captured *c)
+captures_complete(struct captured *c)
 {
 	reopening_check(&c->captures->reopening, c->watch);
 	if (!output_file_is_untouched(&c->file))
@@ -194,45 +194,45 @@ captured_complete(struct captured *c)
 }
 
 int64_t
-captured_size(const struct captured *c)
+captures_size(const struct captured *c)
 {
 	int64_t size;
 
-	if (!captured_is_open(c))
+	if (!captures_is_open(c))
 		return c->closed_size;
 	size = output_file_size(&c->file);
-	return captured_gave_up(c) ? MIN(size, c->writers.size_at_exit) : size;
+	return captures_gave_up(c) ? MIN(size, c->writers.size_at_exit) : size;
 }
 
 ssize_t
-captured_read(const struct captured *c, void *data, size_t size, int64_t offset)
+captures_read(const struct captured *c, void *data, size_t size, int64_t offset)
 {
-	if (captured_gave_up(c))
+	if (captures_gave_up(c))
 		size = (size_t)MIN((int64_t)size, c->writers.size_at_exit - offset);
 	return pread(c->file.fd, data, size, (off_t)offset);
 }
 
 bool
-captured_is_open(const struct captured *c)
+captures_is_open(const struct captured *c)
 {
 	return c->file.fd != -1;
 }
 
 void
-captured_close(struct captured *c)
+captures_close_file(struct captured *c)
 {
-	if (!captured_is_open(c))
+	if (!captures_is_open(c))
 		return;
 	unlist(c);
-	c->closed_size = captured_size(c);
+	c->closed_size = captures_size(c);
 	close(c->file.fd);
 	c->file.fd = -1;
 }
 
 void
-captured_free(struct captured *c)
+captures_remove(struct captured *c)
 {
 	if (c != NULL)
-		captured_close(c);
+		captures_close_file(c);
 	free(c);
 }

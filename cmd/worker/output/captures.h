@@ -39,16 +39,16 @@ int64_t	captures_deadline(const struct captures *captures);	/* -1: none */
  * Call when the command has exited by itself.  Returns true if the output is not complete before captures_next_ready()
  * returns its owner.  A failed job's output is not forwarded, so it is not awaited either.
  */
-bool	captured_await_writers(struct captured *captured, bool succeeded, int64_t now);
+bool	captures_await_writers(struct captured *captured, bool succeeded, int64_t now);
 /* If the wait was given up, the output is what was there at the exit.  The second returns the bytes beyond that. */
-bool	captured_gave_up(const struct captured *captured);
-int64_t	captured_dropped(const struct captured *captured);
+bool	captures_gave_up(const struct captured *captured);
+int64_t	captures_dropped(const struct captured *captured);
 /* Call when the output is complete.  Returns an errno value if the file could take no more at some time, or 0. */
-int	captured_complete(struct captured *captured);
-int64_t	captured_size(const struct captured *captured);		/* also after captured_close(); -1: unknown */
-ssize_t	captured_read(const struct captured *captured, void *data, size_t size, int64_t offset);	/* as pread() */
-bool	captured_is_open(const struct captured *captured);
-void	captured_close(struct captured *captured);	/* may be repeated */
-void	captured_free(struct captured *captured);	/* accepts NULL */
+int	captures_complete(struct captured *captured);
+int64_t	captures_size(const struct captured *captured);		/* also after captures_close_file(); -1: unknown */
+ssize_t	captures_read(const struct captured *captured, void *data, size_t size, int64_t offset);	/* as pread() */
+bool	captures_is_open(const struct captured *captured);
+void	captures_close_file(struct captured *captured);	/* may be repeated */
+void	captures_remove(struct captured *captured);	/* accepts NULL */
 
 #endif

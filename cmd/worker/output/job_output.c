@@ -15,20 +15,20 @@ job_output_size(const struct job_output *output)
 	if (output->text.len > 0)
 		return (int64_t)output->text.len;
 	if (output->captured != NULL)
-		return captured_size(output->captured);
-	return output->printout != NULL ? printout_size(output->printout) : -1;
+		return captures_size(output->captured);
+	return output->printout != NULL ? printer_job_size(output->printout) : -1;
 }
 
 bool
 job_output_has_file(const struct job_output *output)
 {
-	return output->captured != NULL && captured_is_open(output->captured);
+	return output->captured != NULL && captures_is_open(output->captured);
 }
 
 bool
 job_output_read(const struct job_output *output, struct rmq_buffer *text, struct rmq_error *error)
 {
-	int64_t size = captured_size(output->captured);
+	int64_t size = captures_size(output->captured);
 	ssize_t n = 1;
 
 	if (size == -1)
@@ -40,7 +40,7 @@ job_output_read(const struct job_output *output, struct rmq_buffer *text, struct
 	while (n != 0 && text->len < (size_t)size) {
 		size_t rest = (size_t)size - text->len;
 
-		n = captured_read(output->captured, text->data + text->len, rest, (int64_t)text->len);
+		n = captures_read(output->captured, text->data + text->len, rest, (int64_t)text->len);
 		if (n == -1 && errno != EINTR)
 			return rmq_fail(error, RMQ_SYSTEM, 0, "%s", strerror(errno));
 		if (n > 0)
@@ -53,14 +53,14 @@ void
 job_output_close_file(struct job_output *output)
 {
 	if (output->captured != NULL)
-		captured_close(output->captured);
+		captures_close_file(output->captured);
 }
 
 void
 job_output_release(struct job_output *output)
 {
-	printout_free(output->printout);
-	captured_free(output->captured);
+	printer_remove(output->printout);
+	captures_remove(output->captured);
 	if (output->errors != NULL)
 		pipe_release(output->errors);
 	rmq_buffer_free(&output->text);

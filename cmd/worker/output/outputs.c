@@ -125,11 +125,11 @@ outputs_complete(struct outputs *o, struct job_output *job)
 		(void)pipe_drained(job->errors);
 		output_io(&o->printer.err, 0);
 	}
-	return job->captured != NULL ? captured_complete(job->captured) : 0;
+	return job->captured != NULL ? captures_complete(job->captured) : 0;
 }
 
 bool
 outputs_lost(const struct job_output *job)
 {
-	return job->broken_pipe || (job->printout != NULL && printout_is_lost(job->printout));
+	return job->broken_pipe || (job->printout != NULL && printer_has_lost(job->printout));
 }

@@ -78,7 +78,7 @@ printout_new(struct printer *p, void *owner)
 }
 
 void
-printout_free(struct printout *job)
+printer_remove(struct printout *job)
 {
 	if (job == NULL)
 		return;
@@ -95,7 +95,7 @@ printer_add_pipe(struct printer *p, void *owner, const char *tag, int *writer)
 	struct printout *job = printout_new(p, owner);
 
 	if (job == NULL || (job->pipe = pipe_open(&p->pipes, &p->out, tag, writer)) == NULL) {
-		printout_free(job);
+		printer_remove(job);
 		return NULL;
 	}
 	return job;
@@ -107,7 +107,7 @@ printer_add_file(struct printer *p, void *owner, const char *tag, const struct c
 	struct printout *job = printout_new(p, owner);
 
 	if (job == NULL || !lines_begin(&job->lines, &p->out, tag, true)) {
-		printout_free(job);
+		printer_remove(job);
 		return NULL;
 	}
 	job->file = file;
@@ -115,9 +115,9 @@ printer_add_file(struct printer *p, void *owner, const char *tag, const struct c
 }
 
 int64_t
-printout_size(const struct printout *job)
+printer_job_size(const struct printout *job)
 {
-	return job->pipe != NULL ? (int64_t)job->pipe->received : captured_size(job->file);
+	return job->pipe != NULL ? (int64_t)job->pipe->received : captures_size(job->file);
 }
 
 static bool
@@ -127,11 +127,11 @@ is_written(const struct printout *job)
 }
 
 bool
-printout_is_lost(const struct printout *job)
+printer_has_lost(const struct printout *job)
 {
 	if (job->cut_off)
 		return true;
-	return job->printer->out.error != 0 && printout_size(job) > 0 && !is_written(job);
+	return job->printer->out.error != 0 && printer_job_size(job) > 0 && !is_written(job);
 }
 
 static void
@@ -149,7 +149,7 @@ add_file(struct printout *job)
 	char chunk[CHUNK];
 
 	for (int i = 0; i < CHUNKS_PER_TURN && !output_full(out); i++) {
-		ssize_t n = captured_read(job->file, chunk, sizeof chunk, job->offset);
+		ssize_t n = captures_read(job->file, chunk, sizeof chunk, job->offset);
 
 		if (n == -1) {
 			output_fail(out, errno);
@@ -186,7 +186,7 @@ current_file(const struct printer *p)
 }
 
 bool
-printout_end(struct printout *job)
+printer_job_ended(struct printout *job)
 {
 	bool has_unread = false;
 
@@ -194,7 +194,7 @@ printout_end(struct printout *job)
 		drain_pipe(job);
 		has_unread = job->cookie == 0;
 	}
-	if (!has_unread && !job->cut_off && printout_size(job) == 0)
+	if (!has_unread && !job->cut_off && printer_job_size(job) == 0)
 		move_to(job, NULL);
 	else
 		move_to(job, &job->printer->ended);
@@ -268,7 +268,7 @@ printer_next_finished(struct printer *p)
 	struct printout *job;
 
 	TAILQ_FOREACH(job, &p->ended, link)
-		if (is_written(job) || printout_is_lost(job)) {
+		if (is_written(job) || printer_has_lost(job)) {
 			move_to(job, NULL);
 			return job->owner;
 		}

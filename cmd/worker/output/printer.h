@@ -54,10 +54,10 @@ void	printer_chat(struct printer *printer, const char *line);	/* does nothing wi
 struct printout *printer_add_pipe(struct printer *printer, void *owner, const char *tag, int *writer);
 struct printout *printer_add_file(struct printer *printer, void *owner, const char *tag, const struct captured *file);
 /* Call when a job has ended.  Returns true if its owner must wait for printer_next_finished(). */
-bool	printout_end(struct printout *printout);
-bool	printout_is_lost(const struct printout *printout);	/* it can never be written whole */
-int64_t	printout_size(const struct printout *printout);		/* the job's bytes so far, without tags */
-void	printout_free(struct printout *printout);		/* accepts NULL */
+bool	printer_job_ended(struct printout *printout);
+bool	printer_has_lost(const struct printout *printout);	/* it can never be written whole */
+int64_t	printer_job_size(const struct printout *printout);		/* the job's bytes so far, without tags */
+void	printer_remove(struct printout *printout);		/* accepts NULL */
 
 void	printer_run(struct printer *printer);			/* call in each loop iteration */
 void	*printer_next_finished(struct printer *printer);	/* the owner of a written or lost printout, or NULL */
