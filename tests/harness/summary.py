@@ -18,6 +18,7 @@ from xml.etree import ElementTree
 BATS_CASE = re.compile(r"^(ok|not ok) \d+ (.*?)(?: in \d+ms)?(?: # (skip) ?(.*))?$((?:\n#.*){0,11})", re.M)
 CMOCKA_CASE = re.compile(r"^\[ +(OK|FAILED|SKIPPED) +\] (\w+)$", re.M)
 CPU_TIMES = re.compile(r"^(\d+)m([\d.]+)s (\d+)m([\d.]+)s$", re.M)  # from "times" in run-bats
+KINDS = ".timing", ".harm", "_cluster", ".slow", ".core"  # parts of names, by which tests/CMakeLists.txt schedules
 
 
 def cases(test):
@@ -62,8 +63,12 @@ def cpu_seconds(test):
 
 def print_costs(title, cost, tests):
     costs = Counter({test.get("name"): cost(test) for test in tests})
-    most = ", ".join(f"{name} {seconds:.0f}" for name, seconds in costs.most_common(8))
+    most = ", ".join(f"{name} {seconds:.0f}" for name, seconds in costs.most_common(12))
     print(f"{title}: {sum(costs.values()):.0f} s in {len(costs)} tests, most in {most}")
+    kinds = Counter()
+    for name, seconds in costs.items():
+        kinds[next((kind for kind in KINDS if kind in name), "other")] += seconds
+    print("  by kind:", ", ".join(f"{kind.strip('._')} {seconds:.0f}" for kind, seconds in kinds.most_common()))
 
 
 def main(record, command, *reports):
