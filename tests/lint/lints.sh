@@ -103,6 +103,11 @@ finds planted.sh 'lacks the tag core' "$tmp"
 printf '%s\n' '# bats file_tags=core' '# bats test_tags=slow' '@test "other" {' '@test "it" {' >"$tmp/tests/a.bats"
 sh "$here/planted.sh" "$tmp" || bad=1
 
+mkdir "$tmp/scripts"
+touch "$tmp/scripts/demo" "$tmp/scripts/README.md" "$tmp/tests/README.md"
+finds readmes.sh 'scripts/README.md does not list demo' "$tmp"
+finds readmes.sh 'tests/README.md does not list planted/' "$tmp"
+
 cd "$tmp" || exit
 echo 'int g(void); int f(void); int f(void) { return g(); }' >f.c
 echo 'int g(void); int h(void); int g(void) { return h(); }' >g.c
