@@ -250,7 +250,7 @@ write_handler() { # WORDS-THAT-ANSWER
 
 @test "-- or an option is not taken for the queue's name, unless it is attached" {
 	for option in --forward --forward-lines; do
-		for word in -- --until-eof --attempts=3 -P -P4; do
+		for word in -- --until-eof --attempts=3 -P -P4 -I{} -W1s; do
 			run -64 worker -q "$queue" --until-empty "$option" "$word" cat
 			[[ $output == "worker: $option: needs an argument before $word; is a variable empty?"* ]]
 		done

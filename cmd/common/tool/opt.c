@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Parsing.  Long names are written in full, except as abbreviation.h allows. */
 
+#include <ctype.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
@@ -198,7 +199,7 @@ is_safety_option(const struct parser *p, const char *value)
 	return safety != NULL && safety->set != NULL;
 }
 
-/* A letter counts only alone or before a number, as in -P4, because a word such as "-results" may be a name. */
+/* A short option counts only if no letter follows, as in -P4 or -I{}, because "-results" may be a name. */
 static bool
 is_option_or_separator(const struct parser *p, const char *word)
 {
@@ -206,7 +207,7 @@ is_option_or_separator(const struct parser *p, const char *word)
 		return false;
 	if (word[1] == '-')
 		return word[2] == '\0' || find_long(p->groups, word + 2, strcspn(word + 2, "=")) != NULL;
-	return find_short(p->groups, word[1]) != NULL && strspn(word + 2, "0123456789") == strlen(word + 2);
+	return find_short(p->groups, word[1]) != NULL && !isalpha((unsigned char)word[2]);
 }
 
 /* After an unset variable, as in "-o $FILE --peek", the next option would become the value. */
