@@ -11,6 +11,7 @@
 #include "worker/dispatch.h"
 #include "worker/notify.h"
 #include "worker/outcome/reply.h"
+#include "worker/output/relay.h"
 #include "worker/report.h"
 #include "worker/stop.h"
 #include "worker/turns.h"
@@ -87,24 +88,65 @@ wait_for_more(struct worker *w)
 	wait_for(w, (size_t)(session - w->sessions), next_deadline(w));
 }
 
-/* Resident handlers may still be cleaning up after all messages are settled.  A signal cuts the wait for them short. */
+/* Waits once, after the main loop.  Returns false if a signal asks the worker to end. */
+static bool
+wait_at_end(struct worker *w, int64_t deadline)
+{
+	int sig;
+
+	wait_for(w, 0, loop_earlier(deadline, notify_time()));
+	while ((sig = loop_signal()) != 0)
+		if (sig == SIGCHLD)
+			runner_reap(w->runner);
+		else if (sig != SIGUSR1 && sig != SIGUSR2)
+			return false;
+	runner_run(w->runner, rmq_now());
+	notify_alive(rmq_now());
+	return true;
+}
+
+/* Resident handlers may still be cleaning up after all messages are settled.  Returns true once they have exited. */
+static bool
+wait_for_exits(struct worker *w)
+{
+	int64_t limit_ms = w->shutdown.grace_ms + policy_options.kill_after, end = rmq_now() + limit_ms;
+
+	if (runner_stop(w->runner))
+		return true;
+	if (!schedule_empty(&w->schedule))
+		return false;
+	notify_stopping(limit_ms);
+	while ((!runner_stop(w->runner) || printer_has_pending(&w->outputs.printer)) && rmq_now() < end)
+		if (!wait_at_end(w, end))
+			return false;
+	return runner_stop(w->runner);
+}
+
+/* A worker that was told to stop waits only for --grace. */
+static void
+wait_for_relay(struct worker *w, struct relay *relay)
+{
+	int64_t end = -1;
+
+	if (shutdown_is_urgent(&w->shutdown)) {
+		end = rmq_now() + w->shutdown.grace_ms;
+		writers_stop(&relay->writers, w->shutdown.grace_ms, rmq_now());
+	}
+	while (relay_continues(relay, rmq_now()) && (end == -1 || rmq_now() < end))
+		if (!wait_at_end(w, loop_earlier(end, relay_deadline(relay))))
+			return;
+}
+
 void
 wait_for_handlers(struct worker *w)
 {
-	int64_t limit_ms = w->shutdown.grace_ms + policy_options.kill_after, end = rmq_now() + limit_ms;
-	int sig;
+	bool exited = wait_for_exits(w);
+	struct relay relay;
 
-	if (runner_stop(w->runner) || !schedule_empty(&w->schedule))
+	if (outputs_for_handlers(&w->outputs) == NULL)
 		return;
-	notify_stopping(limit_ms);
-	while ((!runner_stop(w->runner) || printer_has_pending(&w->outputs.printer)) && rmq_now() < end) {
-		wait_for(w, 0, loop_earlier(end, notify_time()));
-		while ((sig = loop_signal()) != 0)
-			if (sig == SIGCHLD)
-				runner_reap(w->runner);
-			else if (sig != SIGUSR1 && sig != SIGUSR2)
-				return;
-		runner_run(w->runner, rmq_now());
-		notify_alive(rmq_now());
-	}
+	relay_begin(&relay, &w->outputs.printer, rmq_now());
+	if (exited)
+		wait_for_relay(w, &relay);
+	relay_end(&relay);
 }

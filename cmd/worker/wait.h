@@ -6,6 +6,7 @@
 #include "worker/worker.h"
 
 void	wait_for_more(struct worker *w);	/* blocks between two iterations of the main loop */
-void	wait_for_handlers(struct worker *w);	/* waits for resident handlers to exit, after the main loop */
+/* After the main loop, waits for resident handlers to exit, and for their output.  A signal cuts the wait short. */
+void	wait_for_handlers(struct worker *w);
 
 #endif

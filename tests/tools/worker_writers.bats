@@ -204,14 +204,18 @@ before; if it does that, run it as bash -o pipefail -c './job | cat'"
 
 # ./handler runs its words at the start, prints each request's id, and says goodbye at the end of its input.
 write_handler() { # WORDS
-	printf '#!/bin/sh\n%s\nwhile read -r id _; do echo "$id"; echo "$id 0 result" >&3; done\necho bye\n' "$1" >handler
+	printf '%s\n' '#!/usr/bin/env bash' "$1" \
+		'while read -r id _; do echo "$id"; echo "$id 0 result" >&3; done' 'echo bye' >handler
 	chmod +x handler
 }
 
 @test "the child of a resident handler does not keep the next stage from ending" {
 	write_handler './linger 2>&- 3>&- &'
 	put a b
-	stage --resident -- ./handler | tee printed | worker -q "$next" --until-eof -W 60 -- sh -c 'cat; echo' >results
+	stage --resident -- ./handler 2>err | tee printed |
+		worker -q "$next" --until-eof -W 60 -- sh -c 'cat; echo' >results
+	grep -qF "a background process of a handler keeps its standard output open, and what it writes later is lost; \
+detach it with '( task ) >/dev/null 2>&1 &'" err
 	[ "$(xargs <printed), $(xargs <results)" = '1 2 bye, result result' ]
 }
 
@@ -223,4 +227,39 @@ write_handler() { # WORDS
 	put a b c d
 	{ stage --resident -- ./handler; echo $? >status; } | true
 	[ "$(<status) $(depth "$next") $(depth "$queue")" = '0 8 0' ]
+}
+
+@test "a pipe gets a handler's bytes unchanged, also from a process that writes after the handler's exit" {
+	write_handler 'printf "%070000d\0" 0; exec > >(exec 3>&-; sort -r; ./reaped $$; printf late)'
+	put a
+	stage --resident -P 2 -- ./handler 2>err | cat >printed
+	[ "$(tr -d 0 <printed | tr '\0' @ | grep -o -e @ -e late -e bye | sort | xargs)" = '@ @ bye bye late late' ]
+	[ "$(wc -c <printed) $(grep -c warning err)" = '140020 0' ]
+}
+
+# The handler's output is more than the pipe to the reader holds, but the handler itself can finish.
+spawn_with_unread_handler() {
+	write_handler 'trap "echo >>log" EXIT; seq -f %099g 1000'
+	put a
+	mkfifo pipe
+	spawn reader sh -c 'exec <pipe; ./linger; cat'
+	spawn w sh -c 'exec "$@" >pipe' sh worker -q "$queue" --forward "$next" --resident -c 1 -- ./handler
+	await 10 has_run 1
+	await_consumers 10 0 "$queue"
+}
+
+# bats test_tags=slow
+@test "a worker waits for a slow reader of its handlers' output beyond the time limits of its end" {
+	spawn_with_unread_handler
+	run ! strictly await_end "$w_pid" 12
+	touch go
+	expect_status 0 w
+	expect_status 0 reader
+	[ "$(wc -l <reader.out)" = 1002 ]
+}
+
+@test "a signal ends the wait for the reader of the handlers' output, with a warning" {
+	spawn_with_unread_handler
+	until gone "$w_pid"; do signal_again TERM "$w_pid" || break; done
+	grep -qF "warning: dropping the rest of the handlers' output, which its reader has not taken" w.err
 }

@@ -12,7 +12,8 @@
 
 #include "worker/output/pipes.h"
 
-enum { CHUNK = 16 * 1024 };
+/* All that a pipe holds, so that a read splits no write which another command's could get into. */
+enum { CHUNK = 64 * 1024 };
 
 void
 pipe_close(struct command_pipe *s)
@@ -199,4 +200,21 @@ pipes_pending(const struct pipes *pipes)
 		if (s->draining && s->left > 0)
 			return true;
 	return false;
+}
+
+bool
+pipes_any_open(const struct pipes *pipes, const struct output *to)
+{
+	for (const struct command_pipe *s = pipes->first; s != NULL; s = s->next)
+		if (s->lines.to == to && s->fd != -1)
+			return true;
+	return false;
+}
+
+void
+pipes_close_all(struct pipes *pipes, const struct output *to)
+{
+	for (struct command_pipe *s = pipes->first; s != NULL; s = s->next)
+		if (s->lines.to == to)
+			pipe_close(s);
 }

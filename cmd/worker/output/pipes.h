@@ -46,5 +46,7 @@ void	pipe_release(struct command_pipe *);	/* its task has gone */
 struct pollfd *pipes_poll(struct pipes *, size_t before);	/* pipes->nfds of them, NULL: no memory */
 void	pipes_read(struct pipes *, size_t before);
 bool	pipes_pending(const struct pipes *);	/* of what commands had written when they ended, not all is passed on */
+bool	pipes_any_open(const struct pipes *pipes, const struct output *to);	/* of those that lead to `to' */
+void	pipes_close_all(struct pipes *pipes, const struct output *to);
 
 #endif

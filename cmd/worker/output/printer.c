@@ -281,16 +281,10 @@ printer_is_blocked(const struct printer *p)
 	return p->err.error == 0 && output_full(&p->err);
 }
 
-static bool
-has_pending(const struct printer *p, const struct output *to)
-{
-	return to->error == 0 && (output_pending(to) || pipes_pending(&p->pipes));
-}
-
 bool
 printer_has_pending(const struct printer *p)
 {
-	return has_pending(p, &p->err) || (p->config.mode == PRINT_HANDLERS && has_pending(p, &p->out));
+	return p->err.error == 0 && (output_pending(&p->err) || pipes_pending(&p->pipes));
 }
 
 /* Once the last job's output is written, it no longer matters whether the reader exits. */

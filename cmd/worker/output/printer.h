@@ -20,7 +20,7 @@
 enum printer_mode {
 	PRINT_NOTHING,	/* the worker leaves its standard output to the commands */
 	PRINT_CHAT,	/* the status lines of a worker without a command */
-	PRINT_HANDLERS,	/* what resident handlers write, which is treated like standard error */
+	PRINT_HANDLERS,	/* what resident handlers write, whose reader may exit; see relay.h */
 	PRINT_JOBS	/* printouts */
 };
 
@@ -62,7 +62,7 @@ void	printer_remove(struct printout *printout);		/* accepts NULL */
 void	printer_run(struct printer *printer);			/* call in each loop iteration */
 void	*printer_next_finished(struct printer *printer);	/* the owner of a written or lost printout, or NULL */
 bool	printer_is_blocked(const struct printer *printer);	/* standard error takes no more for now */
-bool	printer_has_pending(const struct printer *printer);	/* ended commands and handlers have unwritten output */
+bool	printer_has_pending(const struct printer *printer);	/* the errors of ended commands are not all written */
 
 /*
  * Returns the descriptors to poll, and their number in `nfds'; the first `before' of them are left to the caller.

@@ -58,17 +58,14 @@ handler_free(struct handler *h)
 	release(h);
 }
 
-/*
- * The handler's standard error passes through the worker, which keeps the last lines to explain a crash.  An empty tag
- * keeps lines whole, beside the progress line or those of other handlers.
- */
+/* The handler's standard error passes through the worker, which keeps the last lines to explain a crash. */
 static bool
 open_pipes(struct handler *h, struct job *process)
 {
 	const struct runner_config *c = &h->pool->runner.config;
 
 	if (c->output != NULL) {
-		h->output = pipe_open(c->pipes, c->output, c->jobs > 1 ? "" : NULL, &process->output);
+		h->output = pipe_open(c->pipes, c->output, NULL, &process->output);
 		if (h->output == NULL)
 			return false;
 	}
