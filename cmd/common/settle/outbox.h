@@ -29,9 +29,9 @@ enum outbox_event_type {
 
 struct outbox_event {
 	enum outbox_event_type	 type;
+	bool			 lacks_confirm;	/* for OUTBOX_ABORTED: as in the last RMQ_LOST */
 	void			*owner;		/* the pointer given to outbox_submit() */
 	int64_t			 submitted_at;	/* when the message was submitted */
-	bool			 lacks_confirm;	/* for OUTBOX_ABORTED: as in the last RMQ_LOST */
 	const struct rmq_error	*error;		/* valid until the next outbox_next() */
 };
 
