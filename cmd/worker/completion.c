@@ -124,8 +124,8 @@ warn_of_writer(const struct task *t)
 
 	if (!warned)
 		tool_warn("warning: %s: a background process keeps its output open, so only what was written before "
-		    "the command's exit is used; log with '{ ...; } | tee log', or detach with "
-		    "'( task ) >/dev/null 2>&1 &'", task_called(t));
+		    "the command's exit is used; to wait for all of it, run the job's commands as "
+		    "'{ ...; } | tee log'; detach a daemon with '( task ) >/dev/null 2>&1 &'", task_called(t));
 	warned = true;
 	if (t->forwards && dropped > 0)
 		tool_warn("warning: %s: not forwarding %" PRId64 " byte%s written after the command's exit",

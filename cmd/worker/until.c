@@ -33,8 +33,9 @@ warn_of_ignored_input(const struct worker_queue *q)
 		return;
 	warned = true;
 	queue = q->temporary ? "QUEUE" : cmdline_word(q->name);
-	tool_warn("warning: standard input has data, which is ignored; jobs come only from the queue, so pipe the data "
-	    "through work-publish -q %s -l, or give the worker that prints it --forward %s", queue, queue);
+	tool_warn("warning: standard input has data, which is ignored; a log belongs on standard error; to make jobs "
+	    "of the data, pipe it through work-publish -q %s -l, or give the worker that prints it --forward %s",
+	    queue, queue);
 }
 
 void

@@ -342,7 +342,7 @@ follow_table() {
 		given send -q QUEUE $'a\nb' && send -q $q $'a\nb'
 		tty worker -q {$q=>QUEUE} --until-empty --batch 2 {=>\1} tr '\n\0' '-\n' :: use (-0) or -J :: a-b
 
-		echo a | {=>\1 |} worker -q $q --until-eof awk 1 :: pipe the data through (.*), or :: a
+		echo a | {=>\1 |} worker -q $q --until-eof awk 1 :: pipe it through (.*), or :: a
 
 		given holding a b
 		worker -q QUEUE -c 1 {=>\1} -- cat | worker -q $q --until-eof awk 1 :: that prints it (.*) :: b

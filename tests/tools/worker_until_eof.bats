@@ -57,7 +57,7 @@ write_stages() { # PAGE-THAT-FAILS
 @test "input gets one warning without a terminal, and neither a job nor the health check reads it" {
 	put a b
 	run -0 worker -q "$queue" --until-eof --health-check 'cat >>log' -- sh -c 'cat >>log' < <(seq 100000)
-	[ "$output" = "worker: warning: standard input has data, which is ignored; jobs come only from the queue, so pipe the data through work-publish -q $queue -l, or give the worker that prints it --forward $queue" ]
+	[ "$output" = "worker: warning: standard input has data, which is ignored; a log belongs on standard error; to make jobs of the data, pipe it through work-publish -q $queue -l, or give the worker that prints it --forward $queue" ]
 	[ "$(cat log)" = ab ]
 }
 

@@ -21,7 +21,7 @@ setup() {
 }
 
 gave_up="a background process keeps its output open, so only what was written before the command's exit is used; \
-log with '{ ...; } | tee log', or detach with '( task ) >/dev/null 2>&1 &'"
+to wait for all of it, run the job's commands as '{ ...; } | tee log'; detach a daemon with '( task ) >/dev/null 2>&1 &'"
 through_tee=(bash -c 'exec > >(tee -a log); cat')
 
 stage() { worker -q "$queue" --forward "$next" --until-empty -W 60 "$@"; } # OPTION... -- COMMAND...
@@ -215,7 +215,7 @@ write_handler() { # WORDS
 	stage --resident -- ./handler 2>err | tee printed |
 		worker -q "$next" --until-eof -W 60 -- sh -c 'cat; echo' >results
 	grep -qF "a background process of a handler keeps its standard output open, and what it writes later is lost; \
-detach it with '( task ) >/dev/null 2>&1 &'" err
+detach a daemon with '( task ) >/dev/null 2>&1 &'" err
 	[ "$(xargs <printed), $(xargs <results)" = '1 2 bye, result result' ]
 }
 

@@ -80,6 +80,7 @@ ROWS = {
     "quick-child": (f"echo early; ({AFTER_EXIT}; echo late) &", {}),
     "slow-child": (f"({AFTER_EXIT}; sleep 2; echo late) &", unless_forwarded(ONE_SECOND)),
     "slow-child-after-output": (f"echo early; ({AFTER_EXIT}; sleep 2; echo late) &", everywhere(CUT_AT_EXIT)),
+    "slow-child-remedy": ("{ echo early; (sleep 1.5; echo late) & } | tee -a log", {}),
     "silent-child": ("echo result; sleep 2 &", {}),
     "chatty-child": (f"echo early; ({AFTER_EXIT}; for i in {{1..20}}; do echo $i; sleep 0.1; done) &",
                      unless_forwarded(CUT_AT_EXIT)),

@@ -26,7 +26,7 @@ static void
 give_up(struct relay *r)
 {
 	tool_warn("warning: a background process of a handler keeps its standard output open, and what it writes later "
-	    "is lost; detach it with '( task ) >/dev/null 2>&1 &'");
+	    "is lost; detach a daemon with '( task ) >/dev/null 2>&1 &'");
 	pipes_close_all(&r->printer->pipes, &r->printer->out);
 }
 
