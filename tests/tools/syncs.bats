@@ -139,6 +139,18 @@ saved() { # FILE
 	[ "$(depth "$q")" = 4 ]
 }
 
+# bats test_tags=timing
+@test "a log that grows during a slow sync is not synced again while the follower connects" {
+	local command=(send -q "$q" -l -f lines --checkpoint state --follow=once)
+	echo a >lines
+	"${command[@]}"
+	spawn writer sh -c 'while :; do echo more >>lines; sleep 0.2; done'
+	await_log more lines
+	run -0 traced -e inject=fdatasync:delay_enter=2500000:when=1..2 "${command[@]}" --connect-timeout 2
+	[ -z "$output" ]
+	grep DELAYED ../trace
+}
+
 @test "a resumed run syncs nothing if it has nothing to send, and still gives 69 without a broker" {
 	echo a >lines
 	for follow in '' --follow=once; do

@@ -348,23 +348,16 @@ follow_is_saved(const struct follow *f)
 	return !f->tracker.changed;
 }
 
-void
-follow_sync(struct follow *f)
-{
-	struct generation *g;
-
-	TAILQ_FOREACH(g, &f->tracker.generations, link)
-		generation_sync(g);
-}
-
 bool
 follow_save(struct follow *f, struct state *state)
 {
+	struct generation *g;
 	char *text;
 	bool saved;
 	int error;
 
-	follow_sync(f);
+	TAILQ_FOREACH(g, &f->tracker.generations, link)
+		generation_sync(g);
 	text = snapshot_write(&f->tracker);
 	saved = text != NULL && state_save(state, text);
 	error = text != NULL ? errno : ENOMEM;

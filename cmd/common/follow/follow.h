@@ -51,7 +51,6 @@ bool	follow_is_done(const struct follow *f);	/* whether --follow=once has read e
 /* Records that the broker has confirmed everything before this position of the current file. */
 void	follow_confirm(struct follow *f, struct input_position position);
 bool	follow_is_saved(const struct follow *f);
-void	follow_sync(struct follow *f);	/* syncs the log's files that have changed; follow_save() does that too */
 /* Writes the checkpoint file.  Returns false and sets errno on failure. */
 bool	follow_save(struct follow *f, struct state *state);
 void	follow_close(struct follow *f);		/* f may be NULL */

@@ -99,7 +99,7 @@ void	track_refuse(struct sender *s, uint64_t number, int status, struct rmq_byte
 void	track_extend(struct sender *s);		/* adds the blank lines or "]" after the last record to that record */
 void	track_settle(struct sender *s);		/* call it after ledger_update() */
 void	track_start_followed(struct sender *s, const char *path);	/* resumes from that checkpoint, if any */
-/* Syncs the input of a resumed run now, instead of at the save before its first record.  May exit with 74. */
+/* Saves a resumed run's checkpoint now, and so syncs its input, instead of before its first record.  May exit. */
 void	track_sync_early(struct sender *s);
 int64_t	track_save_time(const struct sender *s);	/* when the checkpoint is due to be saved; -1: never */
 /* Saves a checkpoint that has changed, or with `force' any.  Returns an error message, or NULL. */

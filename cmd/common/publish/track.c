@@ -85,7 +85,7 @@ track_start_followed(struct sender *s, const char *path)
 		tool_fail(c->resumed ? EX_IOERR : EX_CANTCREAT, "%s", checkpoint_strerror(c, errno));
 }
 
-/* A follower only syncs, because its unread bytes may hold no record, and a run without one needs no save. */
+/* A follower's unread bytes may hold no record, so a failed save counts only if it fails again before the first one. */
 void
 track_sync_early(struct sender *s)
 {
@@ -94,7 +94,7 @@ track_sync_early(struct sender *s)
 	if (s->checkpoint.state.path == NULL || s->checkpoint.state.saved)
 		return;
 	if (s->follow != NULL && follow_has_unread(s->follow))
-		follow_sync(s->follow);
+		(void)track_save(s, true);
 	if (s->in.end < s->input_size && (error = track_save(s, true)) != NULL)
 		tool_fail(EX_IOERR, "%s", error);
 }
