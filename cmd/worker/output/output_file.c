@@ -64,7 +64,7 @@ reopen(int fd, int flags)
 static int
 try_lease(int fd)
 {
-#ifdef F_SETLEASE
+#ifdef __linux__
 	/* Whoever opens the file meanwhile breaks the lease.  That would raise SIGIO, while SIGURG is ignored. */
 	if (fcntl(fd, F_SETSIG, SIGURG) == -1 || fcntl(fd, F_SETLEASE, F_RDLCK) == -1)
 		return errno;

@@ -10,7 +10,7 @@
 #include "worker/output/printer.h"
 
 enum { CHUNK = 64 * 1024, CHUNKS_PER_TURN = 64 };
-enum { POLL_OUT, POLL_ERR, OWN_FDS };
+enum { FD_OUT, FD_ERR, OWN_FDS };
 
 struct printout {
 	TAILQ_ENTRY(printout)	 link;
@@ -304,13 +304,13 @@ printer_prepare(struct printer *p, size_t before, size_t *nfds)
 	if (fds == NULL)
 		return NULL;
 	own = fds + before;
-	own[POLL_OUT] = own[POLL_ERR] = (struct pollfd){ .fd = -1 };
+	own[FD_OUT] = own[FD_ERR] = (struct pollfd){ .fd = -1 };
 	if (watches_output(p)) {
-		own[POLL_OUT].fd = p->out.fd;
-		own[POLL_OUT].events = current_file(p) != NULL ? POLLOUT : output_events(&p->out);
+		own[FD_OUT].fd = p->out.fd;
+		own[FD_OUT].events = current_file(p) != NULL ? POLLOUT : output_events(&p->out);
 	}
 	if (p->err.error == 0)
-		own[POLL_ERR] = (struct pollfd){ .fd = p->err.fd, .events = output_events(&p->err) };
+		own[FD_ERR] = (struct pollfd){ .fd = p->err.fd, .events = output_events(&p->err) };
 	*nfds = before + OWN_FDS + p->pipes.nfds;
 	return fds;
 }
@@ -322,8 +322,8 @@ printer_polled(struct printer *p, size_t before)
 
 	pipes_read(&p->pipes, before + OWN_FDS);
 	if (p->config.mode != PRINT_NOTHING)
-		output_io(&p->out, own[POLL_OUT].revents);
-	output_io(&p->err, own[POLL_ERR].revents);
+		output_io(&p->out, own[FD_OUT].revents);
+	output_io(&p->err, own[FD_ERR].revents);
 }
 
 int64_t
