@@ -211,6 +211,15 @@ spawn_proxy() { # ARG...
 	past=,${rest%%/*} vhost=/${rest#*/}
 }
 
+# On a busy machine, a thread of the proxy can still relay for a moment after SIGSTOP was sent.
+# shellcheck disable=SC2154 # set by spawn
+pause_proxy() {
+	kill -STOP "$proxy_pid"
+	await 10 is_stopped "$proxy_pid"
+}
+
+is_stopped() { ! grep -qs '^State:.[RSD]' "/proc/$1"/task/*/status; } # PID
+
 # A program that crashed shows only as a wait that ran out, unless its standard error is printed too.
 show_errors() {
 	local file

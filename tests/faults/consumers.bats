@@ -100,7 +100,7 @@ pause_leader() { # LINE COMMAND...
 
 @test "a broker that does not answer before the time limit: 69, and whom it waited for" {
 	spawn_proxy
-	kill -STOP "$proxy_pid"
+	pause_proxy
 	run -69 receive -u "$through$vhost" -W 0.5
 	[[ $output == "receive: "*": no answer from 127.0.0.1:$(cat proxy.out) so far" ]]
 	run -69 worker -u "$through$vhost" -W 0.5

@@ -35,7 +35,7 @@ setup() {
 	queue declare "$q"
 	spawn idle receive -u "$through$vhost" --heartbeat 2 -q "$q"
 	await_consumers 30 1 "$q"
-	kill -STOP "$proxy_pid"
+	pause_proxy
 	await_log 'no data or heartbeat for' idle.err
 }
 

@@ -31,7 +31,7 @@ in_doubt() { sed -n 's/.* in-doubt=//p' mover.err; }
 	spawn mover move -u "$through$vhost" --target-url "$AMQP_URL" --heartbeat 1 -W 12 --rate 50 --filter 'body~*' \
 		--delivery-limit 20 "$q" "$t"
 	await 10 has_acked
-	kill -STOP "$proxy_pid"
+	pause_proxy
 	expect_status 75 mover 60
 	grep -q 'the connection was lost, and [0-9]* messages may have been moved twice' mover.err
 	kill -KILL "$proxy_pid"

@@ -117,7 +117,7 @@ spawn_sender() { # ARG...
 	spawn_proxy
 	spawn sender send -u "$through$past$vhost" -q "$q" -l -f <(numbers 3000 3>&-) --rate 1000 --heartbeat 1 -v
 	await 5 holds 500 "$q"
-	kill -STOP "$proxy_pid"
+	pause_proxy
 	touch go
 	expect_status 0 sender 20
 	grep -q 'send: .*; connecting again$' sender.err
@@ -130,7 +130,7 @@ spawn_sender() { # ARG...
 	seq 100000 >file
 	spawn sender send -u "$through$vhost" -q "$q" -l -f file --rate 5000 --heartbeat 1 --retry-time 1 --report report
 	await 5 holds 500 "$q"
-	kill -STOP "$proxy_pid"
+	pause_proxy
 	strictly expect_status 75 sender 15
 	[ "$(reported status)" = 75 ]
 	[ "$(reported in_doubt)" -gt 0 ]
@@ -141,7 +141,7 @@ spawn_sender() { # ARG...
 	seq 1000 | send -q "$q" -l
 	spawn recv receive -u "$through$past$vhost" -q "$q" -p 10 --heartbeat 1
 	await 10 grep -q '^1000$' recv.out
-	kill -STOP "$proxy_pid"
+	pause_proxy
 	seq 1001 1500 | send -q "$q" -l
 	# Those that the lost connection held come last, when the broker has noticed it too.
 	await 20 eval '[ "$(sort -u recv.out | wc -l)" -eq 1500 ]'
@@ -159,7 +159,7 @@ spawn_sender() { # ARG...
 	send -q "$q" x
 	spawn w worker -u "$through$past$vhost" -q "$q" --heartbeat 1 sh -c 'touch began; until [ -e go ]; do sleep 0.02; done'
 	await 10 test -e began
-	kill -STOP "$proxy_pid"
+	pause_proxy
 	kill -TERM "$w_pid"
 	touch go
 	expect_status 75 w 20

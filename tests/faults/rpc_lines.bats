@@ -65,7 +65,7 @@ restart_broker() { "$broker" stop && "$broker" start 3>&-; }
 # The request for 500 was confirmed long before, and its reply goes into the connection that is cut.
 cut_caller() {
 	await_log '^900$' runs
-	kill -STOP "$proxy_pid"
+	pause_proxy
 	rm hold
 	await 60 is_settled "$q"
 	kill -KILL "$proxy_pid"

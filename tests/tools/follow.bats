@@ -355,7 +355,7 @@ load ../follow
 
 @test "a broker that does not answer is awaited, which is said once; rotations are noticed meanwhile" {
 	spawn_proxy --idle 600
-	kill -STOP "$proxy_pid"
+	pause_proxy
 	echo 1 >app.log
 	start -u "$through$vhost"
 	await_log 'still trying' sender.err

@@ -21,7 +21,7 @@ fails() { ! "$@" 2>/dev/null; }
 start_connecting() { # COMMAND...
 	rm -f proxy.out
 	spawn_proxy --delay 0
-	kill -STOP "$proxy_pid"
+	pause_proxy
 	AMQP_URL=$through$vhost spawn client "$@"
 	await 10 catches_signals "$client_pid"
 }
@@ -69,7 +69,7 @@ leaves_doubt() { # SIGNAL EFFECT
 spool_message() {
 	queue declare "$q"
 	spawn_proxy --delay 0
-	kill -STOP "$proxy_pid"
+	pause_proxy
 	AMQP_URL=$through$vhost send --spool spool -W 0.2 -q "$q" saved
 }
 

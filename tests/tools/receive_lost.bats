@@ -76,7 +76,7 @@ expect_printed() { # FILE
 	spawn_proxy
 	stall_receiver 20 25000 -e amq.direct -r "$key" -c 22 --heartbeat 2
 	sleep 4 # past the start of reading ahead
-	kill -STOP "$proxy_pid"
+	pause_proxy
 	await_log reconnected recv.err
 	grep -q 'no data or heartbeat' recv.err
 	publish last

@@ -348,7 +348,7 @@ have_started() { [ -e reply-to ] && [ "$(wc -l <reply-to)" -ge "$1" ]; } # N
 	spawn_proxy
 	AMQP_URL=$through$past$vhost spawn_caller -f in --reply-queue-type classic
 	await 10 have_started 1
-	kill -STOP "$proxy_pid"
+	pause_proxy
 	drop "$(<reply-to)"
 	kill -KILL "$proxy_pid"
 	await_log 'warning: the reply queue has vanished' caller.err

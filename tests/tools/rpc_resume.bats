@@ -111,7 +111,7 @@ is_exact() { cmp in results && [ ! -s failed ]; }
 	seq 8 >in
 	AMQP_URL=$through$vhost spawn_batch
 	await_depth 10 8 "$q"
-	kill -STOP "$proxy_pid"
+	pause_proxy
 	kill_caller
 	serve -- cat
 	run -0 batch --idle-timeout 20

@@ -17,7 +17,7 @@ follow_burst_in_outage() { # OPTION...
 	echo first >app.log
 	spawn sender send -u "$through$vhost" -q "$q" -l -f app.log --follow --report report "$@"
 	arrives first
-	kill -STOP "$proxy_pid"
+	pause_proxy
 	cat burst >>app.log
 	await 10 sleeps "$sender_pid"
 }
