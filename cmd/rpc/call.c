@@ -10,7 +10,6 @@
 
 #include "connect/causes.h"
 #include "connect/connect.h"
-#include "input/pipe.h"
 #include "input/source.h"
 #include "loop/link.h"
 #include "loop/loop.h"
@@ -116,7 +115,7 @@ take_request(struct caller *c)
 static void
 await_request(struct caller *c)
 {
-	if (input_is_pipe(c->in)) {
+	if (tool_is_pipe(c->in->fd)) {
 		while (poll(&(struct pollfd){ .fd = c->in->fd, .events = POLLIN }, 1, -1) == -1 && errno == EINTR)
 			;
 		return;

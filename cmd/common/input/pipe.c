@@ -2,21 +2,12 @@
 /* See pipe.h. */
 
 #include <sys/ioctl.h>
-#include <sys/stat.h>
 
 #include <fcntl.h>
 #include <poll.h>
 #include <unistd.h>
 
 #include "input/pipe.h"
-
-bool
-input_is_pipe(const struct input *in)
-{
-	struct stat st;
-
-	return in->fd != -1 && fstat(in->fd, &st) == 0 && (S_ISFIFO(st.st_mode) || S_ISSOCK(st.st_mode));
-}
 
 size_t
 input_preview(struct input *in)

@@ -5,7 +5,6 @@
 
 #include "input/input.h"
 
-bool	input_is_pipe(const struct input *in);	/* also true for a socket, which some shells use as a pipe */
 bool	input_is_readable(const struct input *in);	/* whether input_read() would return at once */
 /*
  * Copies all of a pipe's content to the input buffer without removing it from the pipe, which must be unread and closed

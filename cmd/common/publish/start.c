@@ -9,7 +9,6 @@
 #include "connect/eager.h"
 #include "connect/reach.h"
 #include "connect/renewal.h"
-#include "input/pipe.h"
 #include "loop/loop.h"
 #include "message/declare.h"
 #include "message/headers.h"
@@ -168,7 +167,7 @@ start_sender(struct sender *s, const struct target *target, const char *default_
 	make_plan(s, target);
 	source_open(&s->in, default_text, argc, argv);
 	s->input_size = input_size(&s->in);
-	s->piped = s->plan.spool == NULL && input_is_pipe(&s->in);
+	s->piped = s->plan.spool == NULL && tool_is_pipe(s->in.fd);
 	shutdown_start(&s->shutdown, &s->plan, s->in.fd != -1 && s->input_size == 0);
 	sig = renewal_is_deferred() ? keep_await_password(s) : 0;
 	/* The time for connecting runs from the opening of the session, so the files' slow syncs come before that. */

@@ -5,6 +5,7 @@
 #include <sys/auxv.h>
 #endif
 #include <sys/prctl.h>
+#include <sys/stat.h>
 
 #include <assert.h>
 #include <ctype.h>
@@ -60,6 +61,14 @@ tool_has_terminal(void)
 	if (answer == -1)
 		answer = isatty(STDERR_FILENO);
 	return answer == 1;
+}
+
+bool
+tool_is_pipe(int fd)
+{
+	struct stat st;
+
+	return fstat(fd, &st) == 0 && (S_ISFIFO(st.st_mode) || S_ISSOCK(st.st_mode));
 }
 
 bool

@@ -103,6 +103,7 @@ extern const char tool_version[];	/* of all programs: "1.2.3" */
 /* The name the program was called by, without its directory. */
 const char *tool_name(void);
 bool	tool_has_terminal(void);	/* as standard error; asks the system once */
+bool	tool_is_pipe(int fd);		/* or a socket, of which ksh makes its pipelines */
 void	tool_set_name(const char *name);	/* for messages before tool_start() */
 
 /* Is the word --help, --version, or one of their letters? */

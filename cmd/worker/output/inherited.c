@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: MIT */
 /* See inherited.h. */
-#include <sys/stat.h>
-
 #include <poll.h>
 #include <unistd.h>
 
@@ -15,21 +13,13 @@ inherited_init(struct inherited *inherited)
 	*inherited = (struct inherited){ .output_linked = named_is_linked(STDOUT_FILENO) };
 }
 
-bool
-inherited_is_pipe(int fd)
-{
-	struct stat st;
-
-	return fstat(fd, &st) == 0 && (S_ISFIFO(st.st_mode) || S_ISSOCK(st.st_mode));
-}
-
 /* A terminal that has hung up polls alike, but raises no SIGPIPE. */
 bool
 inherited_has_no_reader(int fd)
 {
 	struct pollfd p = { .fd = fd, .events = POLLOUT };
 
-	return poll(&p, 1, 0) == 1 && (p.revents & (POLLERR | POLLHUP)) != 0 && inherited_is_pipe(fd);
+	return poll(&p, 1, 0) == 1 && (p.revents & (POLLERR | POLLHUP)) != 0 && tool_is_pipe(fd);
 }
 
 void

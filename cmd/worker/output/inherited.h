@@ -11,7 +11,6 @@ struct inherited {
 };
 
 void	inherited_init(struct inherited *inherited);
-bool	inherited_is_pipe(int fd);		/* or a socket, of which ksh makes its pipelines */
 bool	inherited_has_no_reader(int fd);	/* true for a pipe or socket whose reader has exited */
 void	inherited_check_deleted(struct inherited *inherited);	/* warns once if standard output was deleted */
 /* Call for a failed job that has inherited a stream without a reader.  `stream' is "output" or "error". */
