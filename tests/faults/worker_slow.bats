@@ -131,3 +131,27 @@ done_once() { # JOBS LINES
 	expect_status 0 w
 	[ "$(depth twice)" -eq 0 ]
 }
+
+# Each run of a batch waits for its own file, such as "go.a1.2" for the second one. Only the oldest job is blamed for a
+# timeout, so the second batch begins a second later.
+@test "a batch is not blamed for the consumer timeouts of an older one" {
+	need_control ctl
+	be_impatient 3000 250
+	worker --setup -q batches --attempts 3
+	for body in a1 a2; do publish_pika "" batches $body; done
+	spawn w worker -q batches -P 2 --batch 2,60 --attempts 3 sh -c 'first=$(sort | head -n 1); echo $first >>log
+		run=$(grep -c $first log); until [ -e go ] || [ -e go.$first.$run ]; do sleep 0.02; done'
+	await 10 lines_are 1 a1 log
+	sleep 1
+	for body in b1 b2; do publish_pika "" batches $body; done
+	await 10 lines_are 1 'broker requeued the' w.err
+	touch go.b1.1
+	await 10 lines_are 2 a1 log
+	sleep 1
+	touch go.a1.1
+	await 10 eval '[ "$(grep -c "broker requeued the" w.err)" -ge 2 ]'
+	be_patient
+	touch go
+	await 10 is_settled batches
+	[ "$(receive -q batches.dead --until-empty | sort | xargs)" = 'a1 a2' ]
+}
