@@ -8,7 +8,7 @@ bad=0
 scripts/docs --check || bad=1
 
 # Long options, one a line, of a finished page and of what a program says for one. A page may name these of others.
-others="(send|publish|emit_log_topic -e app_logs --durable) --spool|move --to-origin|worker --(fleet|order-by)|queue declare --dead-letter-exchange= --dead-letter-routing-key|queue wait --(messages|done)|send -J --restore|send -J --on-error=skip --reject-file|emit-log.s --prio-prefix|rmq --context|exchange declare --type"
+others="(send|publish) --spool|move --to-origin|worker --(fleet|order-by)|queue declare --dead-letter-exchange= --dead-letter-routing-key|queue wait --(messages|done)|send -J --restore|send -J --on-error=skip --reject-file|emit-log.s --prio-prefix|rmq --context|exchange declare --type"
 options_of_page() {
 	mandoc -Tascii -O width=1000 "$1" | col -b | sed -E "s/$others//g" |
 	grep -oE '(^|[[:space:](,])--[a-z][a-z-]+' | grep -oE -- '--[a-z-]+' | sort -u

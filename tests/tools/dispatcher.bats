@@ -61,6 +61,7 @@ install_copy() {
 		            networks        time limits, failover, tunnels and slow links
 		            filters         selecting and transforming messages
 		            formats         JSON envelopes, headers, stored files
+		            logging         alerts and logs that survive an outage
 		            follow          shipping a log file
 		            workers         a guide to jobs, retries, outages and order
 		            failures        the rules for failed jobs, and their exceptions

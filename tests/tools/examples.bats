@@ -720,16 +720,6 @@ check_pods() {
 	grep '^publish.direct_logs tick .*"routing_keys":\["error"]' "$BATS_TEST_TMPDIR/example.out"
 }
 
-@test "the crontab of spool" {
-	backup() { :; }
-	logger() { cat; }
-	drop archive
-	receive_logs_topic -e app_logs --durable -q archive --until-empty '#'
-	HOME=$PWD run -0 eval "$(sed -n 's/^[0-9* ]* \* //p' "$root/docs/reference/spool.md")"
-	[ -z "$output" ]
-	[ "$(receive -q archive --until-empty -F '%r %s')" = 'backup.ok web1' ]
-}
-
 # Runs our side of the row that begins with this command.
 translated() { # COMMAND
 	eval "$(awk -F '`' -v theirs="$1" '$2 == theirs { print $6 }' "$root/docs/amqp-tools.md")"

@@ -7,6 +7,7 @@
 
 bats_require_minimum_version 1.5.0
 load ../broker
+load ../manual
 
 setup_file() {
 	new_vhost
@@ -24,13 +25,8 @@ setup() {
 
 teardown() { end_spawned; }
 
-# Writes to ./recipe the first code block that has the text, without the lines that show its output.
-take() { # TEXT [PAGE]
-	TEXT=$1 awk '/^```/ { if (inside && index(block, ENVIRON["TEXT"])) { printf "%s", block; exit }
-			inside = !inside; block = ""; next }
-		inside && !/^# =>/ { block = block $0 "\n" }' "$docs/${2:-recipes.md}" >recipe
-	[ -s recipe ]
-}
+# Writes to ./recipe the first code block that has the text.
+take() { code_block "$1" "${2:-recipes.md}" >recipe; } # TEXT [PAGE]
 
 # Replaces text in ./recipe, such as its sample data.
 replace() { # OLD NEW
@@ -113,13 +109,15 @@ script() { printf '#!/bin/sh\n%s\n' "$2" | install /dev/stdin "$1"; } # FILE COD
 	[ "$(drain traces)" = '2026-01-31 ERROR at Cart.java' ]
 }
 
-@test "collecting logs across restarts fails without its binding, and collects on a second run" {
+@test "collecting logs across restarts creates its binding, and each run appends the new lines" {
 	drop archive
-	take '--spool outgoing backup.ok'
-	fails_with receive_logs_topic
+	take "--until-empty -o all.log '#'"
 	sh recipe
-	sh recipe
-	[ "$(cat all.log) $(drain archive)" = 'backup.ok:web1 web1' ]
+	for host in web1 web2; do
+		emit_log_topic -e app_logs --durable backup.ok "$host"
+		sh recipe
+	done
+	[ "$(xargs <all.log)" = 'backup.ok:web1 backup.ok:web2' ]
 }
 
 @test "the cron entry serves the queue of the page's examples" {

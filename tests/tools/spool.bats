@@ -6,7 +6,6 @@
 bats_require_minimum_version 1.5.0
 load ../broker
 
-root=$(cd "$(dirname "$BATS_TEST_FILENAME")/../.." && pwd)
 closed=amqp://127.0.0.1:1
 
 setup_file() { new_vhost; }
@@ -301,32 +300,6 @@ is_interrupted() {
 	[ "$(ls -A kept/new)" = .today.1.rmq-tools ]
 }
 
-# As cron and systemd would run them.
-# bats test_tags=slow
-@test "the crontab and the units of its page" {
-	queue declare "$q"
-	exchange declare app_logs topic
-	for name in app_logs amq.topic; do queue bind "$q" $name 'backup.*'; done
-	cp "$root/docs/reference/spool.md" page
-	mkdir bin
-	printf '#!/bin/sh\n' >bin/backup
-	printf '#!/bin/sh\ncat >>log\n' >bin/logger
-	chmod +x bin/*
-	export HOME=$PWD PATH=$PWD/bin:$PATH
-	sed -n 's/^[0-9*]* [0-9*]* \* \* \* //p' page >lines.txt
-	[ "$(wc -l <lines.txt)" -eq 2 ]
-	AMQP_URL=$closed sh -c "$(head -n 1 lines.txt)"
-	AMQP_URL=$closed sh -c "$(tail -n 1 lines.txt)"
-	grep -q '^rmq spool flush: cannot connect to .*; 1 message left in the spool$' log
-	sh -c "$(tail -n 1 lines.txt)"
-	[ "$(get_pika "$q")" = web1 ]
-	keep emit_log_topic -e amq.topic --spool kept backup.ok web2
-	sh -c "$(sed -n 's|/var/lib/backup/outgoing|kept|; s/^ExecStart=//p' page)"
-	[ "$(get_pika "$q")" = web2 ]
-	command -v systemd-analyze >/dev/null || return 0
-	systemd-analyze calendar "$(sed -n 's/^OnCalendar=//p' page)"
-}
-
 @test "wrong commands and operands" {
 	run -64 spool
 	[ "$output" = "spool: needs a command before all options: flush, status, retry or drop (see spool --help)" ]
@@ -343,29 +316,6 @@ is_interrupted() {
 	mkdir kept
 	run -64 spool drop kept ../x
 	[[ $output == "spool drop: '../x' is not a message ID as spool status prints them (see "* ]]
-}
-
-# bats test_tags=harm
-@test "the crontab of follow.md keeps a job's lines through an outage" {
-	need_control stop start
-	mapfile -t cron < <(sed -n 's/^[0-9*]* [0-9*]* \* \* \* //p' "$root/docs/follow.md")
-	backup() { echo "out $night"; echo "error $night" >&2; }
-	night=1 eval "${cron[0]}"
-	sh -c "${cron[1]}"
-	"$broker" stop
-	night=2 eval "${cron[0]}"
-	spawn killed sh -c "exec ${cron[1]}"
-	await_log 'cannot connect' killed.err
-	run -78 sh -c "${cron[1]}"
-	kill -KILL "$killed_pid"
-	expect_status 137 killed
-	night=3 eval "${cron[0]}"
-	spawn waiting sh -c "exec ${cron[1]}"
-	await_log 'cannot connect' waiting.err
-	"$broker" start
-	expect_status 0 waiting 120
-	sh -c "${cron[1]}"
-	receive -q archive --until-empty | diff - <(for night in 1 2 3; do backup 2>&1; done)
 }
 
 @test "every command warns of a directory of other files, and leaves it alone" {

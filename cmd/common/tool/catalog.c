@@ -54,6 +54,7 @@ static const struct topic {
 	{ "networks", NULL, "time limits, failover, tunnels and slow links" },
 	{ "filters", NULL, "selecting and transforming messages" },
 	{ "formats", "rmq-tools-envelope", "JSON envelopes, headers, stored files" },
+	{ "logging", NULL, "alerts and logs that survive an outage" },
 	{ "follow", NULL, "shipping a log file" },
 	{ "workers", NULL, "a guide to jobs, retries, outages and order" },
 	{ "failures", NULL, "the rules for failed jobs, and their exceptions" },
