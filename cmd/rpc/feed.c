@@ -186,6 +186,7 @@ reject_read_lines(struct rpc_run *run)
 	struct input *in = run->in;
 	uint64_t sent = in->records;
 	bool had_ended = in->at_end, unread;
+	enum input_status status;
 	struct rmq_bytes line;
 	size_t partial;
 
@@ -196,11 +197,11 @@ reject_read_lines(struct rpc_run *run)
 		/* A signal may have ended the writer too, so the end of the input then completes no line. */
 		if (run->signal != 0 && !had_ended)
 			in->at_end = false;
-		if (input_next(in, &line) != INPUT_RECORD)
+		if ((status = input_next(in, &line)) != INPUT_RECORD)
 			break;
 		rejects_write_piece(&run->rejects, line, true);
 	}
-	if ((partial = input_take(in, 0).len) > 0)
+	if ((partial = input_take(in, 0).len) > 0 && status != INPUT_INVALID)
 		tool_warn("an incomplete record of %zu byte%s was read from %s but not sent", partial, plural(partial),
 		    in->name);
 	unread = has_unread_input(in);

@@ -10,6 +10,7 @@
 #include "management/text.h"
 #include "message/xmatch.h"
 #include "sandbox/definitions.h"
+#include "tool/compression.h"
 #include "tool/encoding.h"
 #include "tool/tool.h"
 
@@ -41,6 +42,8 @@ parse_file(const char *path)
 		tool_fail(errno == ENOMEM ? EX_OSERR : EX_NOINPUT, CANNOT_LOAD "%s", path, strerror(errno));
 	if (file != stdin)
 		fclose(file);
+	if (compression_problem(text, len) != NULL)
+		tool_fail(EX_DATAERR, CANNOT_LOAD "%s", path, compression_problem(text, len));
 	if (len > MAX_BYTES)
 		tool_fail(EX_DATAERR, CANNOT_LOAD "it is larger than %d MiB; export one virtual host", path, MAX_MIB);
 	if (encoding_problem(text, len) != NULL)

@@ -12,9 +12,9 @@
 
 #include "follow/dirscan.h"
 #include "follow/shred.h"
+#include "tool/compression.h"
 
 enum {
-	MAGIC_BYTES = 2,		/* length of gzip's magic; a shorter file may still become gzip */
 	MAX_FLUSH_DELAY = 2,		/* most seconds that a compressor writes after deleting its input */
 	MAX_TRUNCATE_DELAY = 60		/* most seconds between the copy and the truncation of copytruncate */
 };
@@ -104,7 +104,7 @@ ignore_if_unfinished(struct candidate *archive, const struct candidate *input)
 {
 	if (input == NULL || archive->entry->kind == LISTING_LIVE)
 		return;
-	if (archive->entry->info.size < MAGIC_BYTES || archive->fingerprint.head.len == 0 ||
+	if (archive->entry->info.size < COMPRESSION_GZIP_MAGIC_LEN || archive->fingerprint.head.len == 0 ||
 	    input->fingerprint.head.len == 0 || fingerprint_heads_agree(&archive->fingerprint, &input->fingerprint)) {
 		logfile_close(&archive->file);
 		archive->error = 0;
@@ -135,7 +135,8 @@ ignore_unfinished_archives(struct dirscan *scan)
 	char path[PATH_MAX];
 
 	for (struct candidate *c = scan->candidates; c < scan->candidates + scan->count; c++) {
-		bool is_plain = c->error == 0 && !c->file.compressed && c->entry->info.size >= MAGIC_BYTES;
+		bool may_become_gzip = c->entry->info.size < COMPRESSION_GZIP_MAGIC_LEN;
+		bool is_plain = c->error == 0 && !c->file.compressed && !may_become_gzip;
 		bool is_temporary = listing_strip_temporary(c->entry->path, path);
 
 		if (is_temporary ? !is_plain : listing_input_of(c->entry, path))

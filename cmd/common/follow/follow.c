@@ -14,6 +14,7 @@
 #include "follow/pattern.h"
 #include "follow/dirscan.h"
 #include "follow/snapshot.h"
+#include "input/source.h"
 #include "tool/tool.h"
 
 enum {
@@ -62,6 +63,8 @@ follow_open(struct input *in, bool once)
 		tool_fail(EX_NOINPUT, "cannot read '%s': %s", in->name, strerror(errno));
 	if (!file.open && !pattern_is_glob(in->name))
 		tool_warn("'%s' does not exist yet%s", in->name, once ? "" : "; waiting for it");
+	if (file.open)
+		source_refuse_compressed(in, file.fd);
 	logfile_close(&file);
 	if ((f = malloc(sizeof *f)) == NULL)
 		tool_fail(EX_OSERR, "cannot follow a file: out of memory");

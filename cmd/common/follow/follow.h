@@ -24,7 +24,7 @@ enum follow_demand {
 
 /*
  * Prepares to follow in->name, a file or a glob; with `once', only to its present end.  On failure, prints an error and
- * exits with status 64, 66 or 71.
+ * exits with status 64, 65, 66 or 71.
  */
 struct follow *follow_open(struct input *in, bool once);
 /* Leaves one file out of the log, for as long as it stays unchanged.  Call before follow_start(). */

@@ -11,12 +11,11 @@
 #include <unistd.h>
 
 #include "follow/logfile.h"
+#include "tool/compression.h"
 #include "tool/disk.h"
 #include "tool/gzip.h"
 
 enum { BLOCK = 16 * 1024, BLOCKS_PER_TRY = 64, COMPARED_BYTES = 1 << 20 };
-
-static const unsigned char gzip_magic[] = { 0x1f, 0x8b };
 
 static int64_t
 nanoseconds(struct timespec t)
@@ -171,27 +170,16 @@ logfile_regain_fd(struct logfile *file)
 bool
 logfile_detect_format(struct logfile *file)
 {
-	static const struct { size_t at; const char *bytes; } unsupported[] = {
-		{ 0, "\3757zXZ" },
-		{ 0, "\050\265\057\375" },	/* zstd */
-		{ 0, "\004\"M\030" },		/* lz4 */
-		{ 0, "\002!L\030" },		/* lz4 -l */
-		{ 4, "1AY&SY" },		/* bzip2 */
-		{ 0, "PK\003\004" },		/* zip */
-		{ 0, "\037\235" },		/* compress */
-		{ 0, "LZIP\001" },
-		{ 0, "\211LZO" },
-	};
-	char magic[16] = "";
+	char start[COMPRESSION_SIGNATURE_MAX];
+	ssize_t n = read_raw(file, start, sizeof start, 0);
 
-	if (read_raw(file, magic, sizeof magic, 0) == -1)
+	if (n == -1)
 		return false;
-	for (size_t i = 0; i < sizeof unsupported / sizeof unsupported[0]; i++)
-		if (memcmp(magic + unsupported[i].at, unsupported[i].bytes, strlen(unsupported[i].bytes)) == 0) {
-			errno = ENOTSUP;
-			return false;
-		}
-	file->compressed = memcmp(magic, gzip_magic, sizeof gzip_magic) == 0;
+	file->compressed = compression_has_gzip_magic(start, (size_t)n);
+	if (!file->compressed && compression_problem(start, (size_t)n) != NULL) {
+		errno = ENOTSUP;
+		return false;
+	}
 	return logfile_stat(file);
 }
 
@@ -217,13 +205,13 @@ logfile_birth_ns(const struct logfile *file)
 static bool
 start_stream(struct logfile *file)
 {
-	unsigned char magic[sizeof gzip_magic] = { 0 };
+	unsigned char magic[COMPRESSION_GZIP_MAGIC_LEN] = { 0 };
 	int fd;
 
 	logfile_end_stream(file);
 	if (read_raw(file, magic, sizeof magic, 0) == -1)
 		return false;
-	if (memcmp(magic, gzip_magic, sizeof magic) != 0) {
+	if (!compression_has_gzip_magic(magic, sizeof magic)) {
 		errno = EBADMSG;
 		return false;
 	}

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "input/input.h"
+#include "tool/compression.h"
 #include "tool/encoding.h"
 
 enum { MAX_MALFORMED_TEXT = 64 * 1024 };	/* bytes awaited after the first impossible one */
@@ -262,16 +263,29 @@ skip_nuls(struct input *in)
 	}
 }
 
+/* Returns what is wrong with an input that begins with the buffered bytes, or NULL.  It never asks for more bytes. */
+static const char *
+problem_at_start(const struct input *in)
+{
+	const char *problem = in->refuses_compressed ? compression_problem(in->buffer.data, in->buffer.len) : NULL;
+
+	if (problem != NULL || !in->text)
+		return problem;
+	problem = encoding_problem(in->buffer.data, in->buffer.len);
+	return problem != NULL && (in->json || !encoding_is_binary_lines(in->buffer.data, in->buffer.len)) ?
+	    problem : NULL;
+}
+
 static enum input_status
 find(struct input *in, struct found *f)
 {
 	if (in->whole && in->records > 0)
 		return INPUT_END;
 	if (in->end == 0) {
-		const char *problem = in->text ? encoding_problem(in->buffer.data, in->buffer.len) : NULL;
+		const char *problem = problem_at_start(in);
 		size_t bom = in->json || in->crlf ? encoding_bom_length(in->buffer.data, in->buffer.len) : 0;
 
-		if (problem != NULL && (in->json || !encoding_is_binary_lines(in->buffer.data, in->buffer.len)))
+		if (problem != NULL)
 			return invalid(in, problem);
 		if (bom > 0)
 			consume(in, bom);

@@ -49,6 +49,7 @@ struct input {
 	unsigned char	 delimiter;
 	bool		 crlf;		/* the delimiter, a newline, counts only together with a CR before it */
 	bool		 text;		/* UTF-16 and UTF-32 are refused */
+	bool		 refuses_compressed;
 	bool		 json;
 	bool		 skips_nuls;	/* at the start of a line, where a power cut leaves them in a log */
 	struct firstline *firstline;	/* --multiline, or NULL; input_close() frees it */

@@ -11,6 +11,7 @@
 
 #include "input/options.h"
 #include "input/source.h"
+#include "tool/compression.h"
 #include "tool/encoding.h"
 #include "tool/hint.h"
 #include "tool/tool.h"
@@ -86,6 +87,29 @@ follows_text_lines(void)
 	return input_options.follow != INPUT_FOLLOW_NO;
 }
 
+/* A whole message, and the records of -0 and -D, may be compressed themselves. */
+static bool
+must_be_uncompressed(void)
+{
+	return input_options.json || (input_options.lines && !input_options.binary && !input_options.crlf);
+}
+
+/* A file such as /proc/kmsg is regular too, but has no size, and gives each byte only once. */
+void
+source_refuse_compressed(const struct input *in, int fd)
+{
+	char start[COMPRESSION_SIGNATURE_MAX];
+	const char *problem;
+	struct stat st;
+	ssize_t n;
+
+	if (!must_be_uncompressed() || fstat(fd, &st) == -1 || !S_ISREG(st.st_mode) || st.st_size == 0)
+		return;
+	n = pread(fd, start, sizeof start, lseek(fd, 0, SEEK_CUR));
+	if (n > 0 && (problem = compression_problem(start, (size_t)n)) != NULL)
+		tool_fail(EX_DATAERR, "cannot read %s: %s", in->name, problem);
+}
+
 static void
 open_input(struct input *in)
 {
@@ -99,8 +123,13 @@ open_input(struct input *in)
 		.json = input_options.json,
 		.skips_nuls = follows_text_lines(),
 	};
-	if (input_options.follow == INPUT_FOLLOW_NO && !input_open(in, input_options.file))
+	if (input_options.follow != INPUT_FOLLOW_NO)
+		return;
+	if (!input_open(in, input_options.file))
 		tool_fail(EX_NOINPUT, "cannot read '%s': %s", input_options.file, strerror(errno));
+	/* A file is checked now, before a checkpoint can move its offset; a pipe, when its first bytes arrive. */
+	source_refuse_compressed(in, in->fd);
+	in->refuses_compressed = must_be_uncompressed();
 }
 
 void

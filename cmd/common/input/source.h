@@ -7,10 +7,12 @@
 
 /*
  * The operands joined by blanks; or the text of -b; or the input that "-" and the options of
- * opt_input ask for; or the default text.  Exits 64
- * or 66 with a message if that cannot be.  A file to follow is only named, not opened.
+ * opt_input ask for; or the default text.  Exits 64,
+ * 65 or 66 with a message if that cannot be.  A file to follow is only named, not opened.
  */
 void	source_open(struct input *, const char *default_text, int argc, char *argv[]);
+/* Exits with status 65 if lines or JSON are to be read from `fd', and it is a regular file that is compressed. */
+void	source_refuse_compressed(const struct input *in, int fd);
 /* Is it one message that needs nothing to be waited for but the broker? */
 bool	source_is_one_shot(void);
 /* "line 3 of standard input": the record of that number, from 1 on. */
