@@ -180,10 +180,13 @@ static bool
 check_size(const struct json_reader *r, const json_t *json, size_t size)
 {
 	const json_t *wanted = json_object_get(json, "payload_bytes");
+	long long said = json_integer_value(wanted);
 
-	return wanted == NULL || json_integer_value(wanted) == (json_int_t)size ||
-	    rmq_fail(r->error, r->bad, 0, "payload has %zu bytes, payload_bytes says %lld; "
-		"if you edited the payload, delete payload_bytes", size, (long long)json_integer_value(wanted));
+	if (wanted == NULL || said == (long long)size)
+		return true;
+	return rmq_fail(r->error, r->bad, 0, "payload has %zu bytes, payload_bytes says %lld; %s"
+	    "if you edited the payload, delete payload_bytes", size, said, said < (long long)size ? "" :
+	    "it seems truncated, as by the management UI, so export it again with receive --peek -J; only ");
 }
 
 static const struct member {

@@ -233,11 +233,24 @@ rabtap_message() { # BODY
 }
 
 @test "an edited payload is sent once payload_bytes is deleted" {
-	echo '{"payload":"edited","payload_bytes":117}' >input
+	echo '{"payload":"edited","payload_bytes":5}' >input
 	run -65 send -J -q "$q" -f input
-	[[ ${lines[0]} == *'payload_bytes says 117; if you edited the payload, delete payload_bytes' ]]
+	[[ ${lines[0]} == *'payload_bytes says 5; if you edited the payload, delete payload_bytes' ]]
 	jq 'del(.payload_bytes)' input | send -J -q "$q"
 	queue_has edited
+}
+
+# The management UI asks the API to cut each payload after 50,000 bytes, and payload_bytes keeps the full length.
+@test "a payload that is too short is called truncated, and a new export has all of it" {
+	local advice='it seems truncated, as by the management UI, so export it again with receive --peek -J; only if'
+	seq 20000 >body
+	send -q "$q.source" -f body
+	receive -q "$q.source" --peek -J >whole
+	jq '.payload |= .[:50000]' whole >input
+	run -65 send -J -q "$q" -f input
+	[[ ${lines[0]} == *"payload has 50000 bytes, payload_bytes says 108894; $advice you edited the payload, "* ]]
+	send -J -q "$q" -f whole
+	receive -q "$q" --until-empty --raw | cmp - body
 }
 
 @test "-l warns if the whole input is one record with a NUL" {
