@@ -2,20 +2,29 @@
 /*
  * TLS with OpenSSL, 1.1.1 and newer: the only file that knows it.
  */
+#include <sys/stat.h>
+
 #include <openssl/err.h>
+#include <openssl/pem.h>
+#include <openssl/pkcs12.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
 #include <errno.h>
+#include <fcntl.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/error.h"
 #include "wire/tls.h"
 
+#define NEEDS_PEM(what, command) "it is " what ", but PEM is needed; convert it with '" command "'"
+
 enum { WOULD_BLOCK = -1, FAILED = -2 };
+enum { EXAMINED_MAX = 1 << 20 };	/* bytes; a larger file that OpenSSL refuses is not examined */
 
 struct tls {
 	SSL_CTX		*context;
@@ -39,6 +48,107 @@ reason(void)
 	if (ERR_GET_LIB(code) == ERR_LIB_SYS)
 		return strerror(ERR_GET_REASON(code));
 	return text == NULL ? "unknown error" : text;
+}
+
+/* Returns the message for a certificate or key in a binary format, or NULL for other data. */
+static const char *
+binary_format_problem(const unsigned char *data, long len)
+{
+	const unsigned char *at[] = { data, data, data, data };	/* each parser advances its own */
+	PKCS12 *bundle = d2i_PKCS12(NULL, &at[0], len);
+	X509 *certificate = d2i_X509(NULL, &at[1], len);
+	EVP_PKEY *key = d2i_AutoPrivateKey(NULL, &at[2], len);
+	X509_SIG *encrypted_key = d2i_X509_SIG(NULL, &at[3], len);
+	const char *problem = NULL;
+
+	if (bundle != NULL)
+		problem = NEEDS_PEM("in PKCS#12 format", "openssl pkcs12 -nodes");
+	else if (certificate != NULL)
+		problem = NEEDS_PEM("a certificate in DER format", "openssl x509 -inform DER");
+	else if (key != NULL || encrypted_key != NULL)
+		problem = NEEDS_PEM("a key in DER format", "openssl pkey -inform DER");
+	PKCS12_free(bundle);
+	X509_free(certificate);
+	EVP_PKEY_free(key);
+	X509_SIG_free(encrypted_key);
+	return problem;
+}
+
+/* Whether the text has a well-formed PEM block whose label ends with these words. */
+static bool
+has_pem_block(const unsigned char *text, int len, const char *label)
+{
+	BIO *bio = BIO_new_mem_buf(text, len);
+	unsigned char *content;
+	char *name, *header;
+	bool found = false;
+	long size;
+
+	while (!found && bio != NULL && PEM_read_bio(bio, &name, &header, &content, &size) == 1) {
+		found = strlen(name) >= strlen(label) && strcmp(name + strlen(name) - strlen(label), label) == 0;
+		OPENSSL_free(name);
+		OPENSSL_free(header);
+		OPENSSL_clear_free(content, (size_t)size);
+	}
+	BIO_free(bio);
+	return found;
+}
+
+/* Returns NULL if the file has such a block, so that the fault lies elsewhere. */
+static const char *
+content_problem(const unsigned char *data, int len, const char *label, const char *if_absent)
+{
+	const char *problem;
+	char marker[32];
+
+	if (has_pem_block(data, len, label))
+		return NULL;
+	if ((problem = binary_format_problem(data, len)) != NULL)
+		return problem;
+	snprintf(marker, sizeof marker, "%s-----", label);
+	if (memmem(data, (size_t)len, marker, strlen(marker)) != NULL)
+		return "its PEM text is incomplete or damaged, or has lost its line breaks";
+	return if_absent;
+}
+
+/*
+ * Explains why OpenSSL has refused a file that should have a PEM block with this label.  Only a regular file is read
+ * again, because another kind could block, or give other bytes this time.
+ */
+static const char *
+file_reason(const char *file, const char *label, const char *if_absent)
+{
+	const char *raw = reason(), *problem = NULL;
+	unsigned char *data;
+	struct stat st;
+	int fd, len;
+
+	if (stat(file, &st) == -1)
+		return raw;
+	if (S_ISDIR(st.st_mode))
+		return "it is a directory, but a file in PEM format is needed";
+	if (!S_ISREG(st.st_mode) || st.st_size > EXAMINED_MAX || (fd = open(file, O_RDONLY | O_CLOEXEC)) == -1)
+		return raw;
+	len = (int)st.st_size;
+	if ((data = OPENSSL_malloc((size_t)len + 1)) != NULL && pread(fd, data, (size_t)len, 0) == len)
+		problem = content_problem(data, len, label, if_absent);
+	OPENSSL_clear_free(data, (size_t)len);
+	close(fd);
+	return problem != NULL ? problem : raw;
+}
+
+static const char *
+certificate_reason(const char *file)
+{
+	return file_reason(file, "CERTIFICATE", "it contains no certificate in PEM format");
+}
+
+static const char *
+key_reason(const char *file, bool is_certfile)
+{
+	return file_reason(file, "PRIVATE KEY", is_certfile ?
+	    "it contains no private key in PEM format, and no key file was given" :
+	    "it contains no private key in PEM format");
 }
 
 static bool
@@ -68,7 +178,7 @@ load_trust(struct tls *t, const struct tls_options *o, struct rmq_error *e)
 	if (o->cacertfile != NULL) {
 		if (SSL_CTX_load_verify_locations(t->context, o->cacertfile, NULL) != 1)
 			return rmq_fail(e, RMQ_CONFIG, 0, "cannot read certificates from %s: %s", o->cacertfile,
-			    reason());
+			    certificate_reason(o->cacertfile));
 		/* As in curl, a certificate in this file is trusted even if it is not a root. */
 		X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(t->context), X509_V_FLAG_PARTIAL_CHAIN);
 	} else if (o->verify && SSL_CTX_set_default_verify_paths(t->context) != 1)
@@ -97,12 +207,15 @@ give_passphrase(char *to, int size, int writing, void *data)
 }
 
 static bool
-load_key(struct tls *t, const char *file, struct passphrase *p, struct rmq_error *e)
+load_key(struct tls *t, const struct tls_options *o, struct passphrase *p, struct rmq_error *e)
 {
+	const char *file = o->keyfile != NULL ? o->keyfile : o->certfile;
+
 	if (SSL_CTX_use_PrivateKey_file(t->context, file, SSL_FILETYPE_PEM) == 1)
 		return true;
 	if (!p->wanted || ERR_GET_LIB(ERR_peek_error()) == ERR_LIB_X509)	/* the key of another certificate */
-		return rmq_fail(e, RMQ_CONFIG, 0, "cannot use the key in %s: %s", file, reason());
+		return rmq_fail(e, RMQ_CONFIG, 0, "cannot use the key in %s: %s", file,
+		    key_reason(file, o->keyfile == NULL));
 	return rmq_fail(e, RMQ_CONFIG, 0, "cannot read the key in %s: %s", file,
 	    p->text == NULL ? "it is encrypted, and there is no password for it" : "the password is wrong");
 }
@@ -118,9 +231,10 @@ load_identity(struct tls *t, const struct tls_options *o, struct rmq_error *e)
 		return o->keyfile == NULL ||
 		    rmq_fail(e, RMQ_CONFIG, 0, "cannot use the key in %s: no client certificate was given", o->keyfile);
 	if (SSL_CTX_use_certificate_chain_file(t->context, o->certfile) != 1)
-		return rmq_fail(e, RMQ_CONFIG, 0, "cannot read a certificate from %s: %s", o->certfile, reason());
+		return rmq_fail(e, RMQ_CONFIG, 0, "cannot read a certificate from %s: %s", o->certfile,
+		    certificate_reason(o->certfile));
 	SSL_CTX_set_default_passwd_cb_userdata(t->context, &passphrase);
-	ok = load_key(t, o->keyfile != NULL ? o->keyfile : o->certfile, &passphrase, e);
+	ok = load_key(t, o, &passphrase, e);
 	SSL_CTX_set_default_passwd_cb_userdata(t->context, NULL);
 	/* A key of another kind was taken, and then no certificate would be shown. */
 	return ok && (SSL_CTX_check_private_key(t->context) == 1 || rmq_fail(e, RMQ_CONFIG, 0,
