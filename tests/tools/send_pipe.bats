@@ -85,6 +85,29 @@ piped() { # COMMAND...
 	[ "$(get_pika "$q" 2)" = $'x\nx' ]
 }
 
+# The pipe is closed before the sender starts, so the sender looks at all of it before it has a connection.
+# bats test_tags=core
+@test "a single message from an enlarged pipe arrives whole" {
+	[ "$(uname)" = Linux ] || skip "only Linux can enlarge a pipe"
+	for size in 100000 300000; do
+		seq 99999 | head -c "$size" >input
+		run python3 -c 'if True:
+			import fcntl, os, sys
+			reader, writer = os.pipe()
+			try:
+				fcntl.fcntl(writer, fcntl.F_SETPIPE_SZ, os.path.getsize("input"))
+			except PermissionError:
+				sys.exit(2)
+			os.write(writer, open("input", "rb").read())
+			os.close(writer)
+			os.dup2(reader, 0)
+			os.execvp(sys.argv[1], sys.argv[1:])' send -q "$q" -
+		[ "$status" != 2 ] || skip "this user may not enlarge a pipe"
+		[ "$status" = 0 ]
+		receive -q "$q" --until-empty --raw | cmp - input
+	done
+}
+
 @test "records behind a bad one are counted, and the reject file gets them" {
 	printf '1\nlong\n\n4\n5' >input
 	run -65 piped send -q "$q" -l --max-message 3 --reject-file rejects
