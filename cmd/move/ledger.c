@@ -11,6 +11,7 @@
 struct move_entry {
 	uint64_t	 tag;
 	bool		 disowned, failed, postponed, settled, has_id;
+	bool		 recounted;	/* its original is examined anew after a lost channel, and gets another copy */
 	uint8_t		 name_len;
 	char		 name[64];	/* the beginning of the message's id, or else of its key */
 };
@@ -106,6 +107,17 @@ move_ledger_name(struct move_ledger *l, struct move_failure f, struct rmq_bytes 
 	}
 }
 
+/* A message can fail both as an old copy and as a new one, so the larger of the two numbers counts, not their sum. */
+static void
+count_failure(struct move_ledger *l, const struct move_entry *e, enum move_stay reason)
+{
+	uint64_t *own = e->recounted ? l->old_failures : l->new_failures;
+	const uint64_t *other = e->recounted ? l->new_failures : l->old_failures;
+
+	if (++own[reason] > other[reason])
+		l->totals.stayed[reason]++;
+}
+
 void
 move_ledger_fail(struct move_ledger *l, struct move_failure f)
 {
@@ -116,7 +128,7 @@ move_ledger_fail(struct move_ledger *l, struct move_failure f)
 	e->failed = true;
 	move_ledger_name(l, f, (struct rmq_bytes){ e->has_id ? e->name_len : 0, e->name },
 	    (struct rmq_bytes){ e->name_len, e->name });
-	l->totals.stayed[f.reason]++;
+	count_failure(l, e, f.reason);
 }
 
 void
@@ -163,9 +175,13 @@ move_ledger_oldest_tag(const struct move_ledger *l)
 void
 move_ledger_disown(struct move_ledger *l, bool recounts, bool forgets)
 {
-	for (size_t i = 0; i < l->length; i++)
+	for (size_t i = 0; i < l->length; i++) {
 		entry(l, i)->disowned = true;
+		entry(l, i)->recounted |= recounts;
+	}
 	if (recounts) {
+		memset(l->old_failures, 0, sizeof l->old_failures);
+		memset(l->new_failures, 0, sizeof l->new_failures);
 		memset(l->totals.stayed, 0, sizeof l->totals.stayed);
 		l->totals.selected = l->totals.moved - l->totals.again;
 	}

@@ -33,6 +33,8 @@ struct move_ledger {
 	struct move_entry *ring;	/* from the oldest message in flight to the last one submitted */
 	size_t		 first, length, room;
 	uint64_t	 cookie;	/* of the last one submitted */
+	/* Since the last recount: the failures of the copies that were submitted before it, and after it. */
+	uint64_t	 old_failures[STAYS], new_failures[STAYS];
 	int		 refused_status;	/* the exit status and the reason of the first STAY_REFUSED */
 	char		 refusal[512];
 	char		 names[STAYS][LABEL_SIZE];	/* the first message that failed, for each reason */

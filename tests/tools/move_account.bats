@@ -43,6 +43,16 @@ addressed() { seq "$3" "$4" | send -l -q "$1" -H "to=$2"; } # QUEUE TO FIRST LAS
 	[[ ${lines[-1]} == 'move: moved=1 '*' unmatched=5 '* ]]
 }
 
+@test "messages that wait for a full queue while the source is lost count once" {
+	seq 5 | send -l -q "$q"
+	send -q "$q" poison
+	spawn_proxy --poison poison
+	run -75 move -v -u "$through$past$vhost" --target-url "$AMQP_URL" --retry-time 2 "$q" "$full"
+	[[ $output == *INTERNAL_ERROR* ]]
+	[[ ${lines[-1]} == 'move: moved=0 '*' nacked='[1-6]' '* ]]
+	await_depth 30 6 "$q"
+}
+
 @test "a message that a filter selects only after a later one is not unmatched" {
 	printf '%s\n' '{"order_id":1}' '{"order_id":2}' '{"order":1}' | send -l -q "$q"
 	run -0 move --dry-run -v --discard --filter '!.order' "$q"

@@ -108,6 +108,40 @@ a_lost_channel_voids_the_tags_and_the_counts_of_held_messages(void **state)
 	assert_int_equal(acks[2] + acks[3], 0);
 }
 
+static void
+fail_copies(struct move_ledger *l, enum move_stay reason, uint64_t first, uint64_t last)
+{
+	for (uint64_t cookie = first; cookie <= last; cookie++)
+		move_ledger_fail(l, (struct move_failure){ reason, .cookie = cookie });
+}
+
+static void
+a_message_counts_once_if_its_copies_fail_before_and_after_a_recount(void **state)
+{
+	struct move_ledger *l = *state;
+
+	submit_through(l, 3);
+	move_ledger_disown(l, true, false);
+	submit_through(l, 7);
+	fail_copies(l, STAY_NACKED, 4, 4);
+	fail_copies(l, STAY_NACKED, 1, 3);
+	assert_int_equal(l->totals.stayed[STAY_NACKED], 3);
+	fail_copies(l, STAY_NACKED, 5, 7);
+	assert_int_equal(l->totals.stayed[STAY_NACKED], 4);
+}
+
+static void
+without_a_recount_every_failed_copy_counts(void **state)
+{
+	struct move_ledger *l = *state;
+
+	submit_through(l, 3);
+	fail_copies(l, STAY_RETURNED, 1, 1);
+	move_ledger_disown(l, false, false);
+	fail_copies(l, STAY_RETURNED, 2, 3);
+	assert_int_equal(l->totals.stayed[STAY_RETURNED], 3);
+}
+
 int
 main(void)
 {
@@ -116,6 +150,9 @@ main(void)
 		cmocka_unit_test_setup_teardown(messages_behind_a_postponed_one_are_acknowledged_once, setup, teardown),
 		cmocka_unit_test_setup_teardown(a_lost_channel_voids_the_tags_and_the_counts_of_held_messages, setup,
 		    teardown),
+		cmocka_unit_test_setup_teardown(a_message_counts_once_if_its_copies_fail_before_and_after_a_recount,
+		    setup, teardown),
+		cmocka_unit_test_setup_teardown(without_a_recount_every_failed_copy_counts, setup, teardown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
