@@ -377,7 +377,7 @@ finish(struct rpc_run *run)
 	rpc_check_rejects(run);
 	if (rpc_mark_time(run) >= 0)
 		rpc_save_mark(run);
-	rpc_summarize(run, withheld, refused, input_remains);
+	rpc_summarize(run, withheld, refused, input_remains, rpc_how_to_continue(run));
 	reader_was_signalled = run->out.error == EPIPE && run->signal != 0;	/* Our own signal then ends the run. */
 	if (run->out.error != 0 && !reader_was_signalled)
 		requests_stop(&run->requests, rpc_output_failed(run));

@@ -11,10 +11,17 @@
 #include "tool/plural.h"
 #include "tool/tool.h"
 
-bool
-rpc_output_is_overwritten(const struct rpc_run *run)
+/* Whether the output is a file that was opened with >. */
+static bool
+output_is_overwritten(const struct rpc_run *run)
 {
 	return run->out.kind == OUTPUT_FILE && !run->out.appends;
+}
+
+static bool
+mark_is_at_end(const struct rpc_run *run)
+{
+	return run->mark.offset >= input_size(run->in);
 }
 
 /* This is only a hint, because a script that collects the output after each run looks the same. */
@@ -24,7 +31,7 @@ check_erased_results(const struct rpc_run *run)
 	uintmax_t done = run->mark.lines;
 	struct stat st;
 
-	if (done == 0 || !rpc_output_is_overwritten(run))
+	if (done == 0 || !output_is_overwritten(run))
 		return;
 	if (fstat(run->out.fd, &st) == 0 && st.st_size == 0)
 		HINT_ONCE("warning: the output lacks the results of %ju earlier line%s; if > has erased them, delete "
@@ -40,7 +47,7 @@ rpc_open_mark(struct rpc_run *run)
 	checkpoint_open(c, CHECKPOINT_BATCH, lines_options.checkpoint, run->in);
 	run->mark = input_position(run->in);
 	check_erased_results(run);
-	if (c->resumed && rpc_mark_is_at_end(run)) {
+	if (c->resumed && mark_is_at_end(run)) {
 		if (connect_verbose || tool_has_terminal())
 			tool_warn("the batch is finished; to run it again, delete '%s', and move the output and the "
 			    "reject file aside", c->state.path);
@@ -54,12 +61,6 @@ rpc_open_mark(struct rpc_run *run)
 	if (run->out.kind == OUTPUT_FILE)
 		print_end_cut_record(&run->out, "/dev/stdout");
 	return true;
-}
-
-bool
-rpc_mark_is_at_end(const struct rpc_run *run)
-{
-	return run->mark.offset >= input_size(run->in);
 }
 
 void
@@ -100,6 +101,24 @@ rpc_save_reply_queue(struct rpc_run *run)
 		return;
 	checkpoint_set_reply_queue(&run->checkpoint, reply_queue_uuid(&run->queue));
 	rpc_save_mark(run);
+}
+
+/*
+ * Running the same command would not bring back deleted results, and its > would erase the others.  So might the
+ * reader of a pipe.
+ */
+const char *
+rpc_how_to_continue(const struct rpc_run *run)
+{
+	if (!run->requests.gapless || mark_is_at_end(run))
+		return NULL;
+	if (run->out.deleted)
+		return "";
+	if (run->mark.lines > 0 && output_is_overwritten(run))
+		return "; the same command with >> in place of > continues the batch";
+	if (run->mark.lines > 0 && tool_is_pipe(run->out.fd))
+		return "; the same command prints only the remaining results, so append them to the earlier ones";
+	return "; the same command continues the batch";
 }
 
 int

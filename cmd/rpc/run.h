@@ -61,13 +61,13 @@ void	rpc_finish_requests(struct rpc_run *run, bool abandoned);	/* see requests_n
 
 /* mark.c */
 bool	rpc_open_mark(struct rpc_run *run);	/* returns false if earlier runs have finished the batch */
-bool	rpc_mark_is_at_end(const struct rpc_run *run);
 /* Moves the mark past a line of requests_next_done(), and rejects it if it failed, unless its output is unwritten. */
 void	rpc_pass_line(struct rpc_run *run, const struct request *r);
 int64_t	rpc_mark_time(const struct rpc_run *run);	/* when rpc_save_mark() is due; -1: never */
 void	rpc_save_mark(struct rpc_run *run);
 void	rpc_save_reply_queue(struct rpc_run *run);	/* stores a new queue's UUID in any checkpoint */
-bool	rpc_output_is_overwritten(const struct rpc_run *run);	/* whether it is a file that was opened with > */
+/* The end of the summary for a batch that a later run can continue; NULL without a checkpoint, or at its end. */
+const char *rpc_how_to_continue(const struct rpc_run *run);
 int	rpc_batch_status(const struct rpc_run *run);	/* 1 if any run had a failed line; mentions earlier ones */
 
 /* report.c */
@@ -79,7 +79,11 @@ int	rpc_output_failed(const struct rpc_run *run);	/* as print_failed() */
 const char *rpc_line_name(const struct request *r);	/* "line 7 ('its beginning')"; valid until the next call */
 const char *rpc_awaited(const struct rpc_run *run);	/* the oldest awaited line, and possible causes; likewise */
 void	rpc_show_progress(const struct rpc_run *run);
-/* Of the unanswered requests, `withheld' never left this host, and `refused' came back from the broker. */
-void	rpc_summarize(const struct rpc_run *run, uint64_t withheld, uint64_t refused, bool input_remains);
+/*
+ * Of the unanswered requests, `withheld' never left this host, and `refused' came back from the broker.  The summary
+ * ends with `how_to_continue'; if that is NULL, it names the reject file.
+ */
+void	rpc_summarize(const struct rpc_run *run, uint64_t withheld, uint64_t refused, bool input_remains,
+	    const char *how_to_continue);
 
 #endif
