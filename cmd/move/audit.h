@@ -26,7 +26,11 @@ struct audit {
 	struct audit_marks checked;	/* the acks and nacks that an answered count has covered */
 	uint64_t	 lost_acks;	/* acks that the broker may not have got before a channel was lost */
 	uint64_t	 added;		/* refused copies that came back to the source */
-	uint64_t	 equal_at;	/* the nack total when the source's growth first equalled it, or 0 */
+	/*
+	 * The number of nacks at the first count that showed the source grown by exactly that many messages.  A second
+	 * such count, after further nacks, blames the target.  It is 0 before the first, and after any larger growth.
+	 */
+	uint64_t	 equal_at;
 	int64_t		 asked_at;
 	int64_t		 unknown_since;	/* when counts of the source began to fail, with no delivery since; or 0 */
 	bool		 denied;	/* the source cannot be counted */

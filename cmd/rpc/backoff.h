@@ -12,10 +12,10 @@
 #include <rmq.h>
 
 struct rpc_backoff {
-	int64_t		 limit_ms;	/* negative: none, or the session applies it */
-	uint64_t	 line;		/* the highest that was ever refused, or 0 */
-	uint64_t	 confirmed;	/* the session's count at the last refusal */
-	int64_t		 since;		/* the first refusal after the last confirm, or a later reply */
+	int64_t		 limit_ms;	/* --retry-time; negative if it is unlimited, or if the session applies it */
+	uint64_t	 line;		/* the highest line number that the broker has ever refused, or 0 */
+	uint64_t	 confirmed;	/* how many lines the broker had confirmed when it last refused one */
+	int64_t		 since;		/* when limit_ms began: at the first refusal after a confirm, or at a reply */
 };
 
 /* Adapts the configuration for the session that sends the lines. */

@@ -277,7 +277,10 @@ awaits_nothing(const struct rpc_run *run)
 
 	if (q->stopped && q->unanswered == 0)
 		return true;
-	/* No reply after a gap is printed, so only the confirms are awaited then. */
+	/*
+	 * With a checkpoint, the next run resends everything from the first undelivered line on, so replies to later
+	 * lines would be dropped.  Only the broker's confirms are still awaited, to learn which requests may run.
+	 */
 	return q->has_gap && rmq_counts(run->mq).unsettled == 0;
 }
 

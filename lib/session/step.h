@@ -43,7 +43,11 @@ struct step_attempt {
 
 /* What is kept across connections on purpose. */
 struct step_history {
-	struct rmq_table *arguments;		/* as adapted to a broker; the queue keeps them after its upgrade */
+	/*
+	 * The request's arguments, less an x-delivery-limit of -1 that a broker before RabbitMQ 4.0 would misread.  It
+	 * is not put back after that broker's upgrade, because the queue still exists without it.
+	 */
+	struct rmq_table *arguments;
 	char		*difference;		/* the text of RMQ_DIFFERS, which is reported only once */
 	bool		 skipped;		/* it is optional and was refused, or the queue is locked */
 	bool		 locked;		/* the queue was exclusive to another client, which needs the name */

@@ -15,7 +15,10 @@
 enum { CHECKPOINT_HEAD = 1024 };	/* bytes that tell files from each other */
 enum { CHECKPOINT_UUID_LEN = 36 };
 
-/* A sender's mark passes confirmed messages, and a batch's mark passes results.  Each refuses the other's file. */
+/*
+ * For a sender, a record is done once the broker has confirmed it.  For a batch of rpc-call -l, it is done only once
+ * its reply is written or the line is in the reject file.  So neither program accepts the other's checkpoint.
+ */
 enum checkpoint_kind { CHECKPOINT_SENDER, CHECKPOINT_BATCH };
 
 struct checkpoint {
