@@ -20,6 +20,15 @@ teardown() { teardown_case; }
 	[ "$(receive -q "$queue.out" -c 1)" = 1 ]
 }
 
+@test "AMQP_ATTEMPT counts every delivery of a quorum queue, also a peek" {
+	fill "$queue" 1 --queue-type quorum
+	run -1 --separate-stderr worker -q "$queue" --exit-map 1=reject-requeue -c 4 -W 60 sh -c 'echo "$AMQP_ATTEMPT"; false'
+	[ "${lines[*]}" = '1 2 3 4' ]
+	receive -q "$queue" --peek -c 1 -W 60
+	run -0 --separate-stderr worker -q "$queue" -c 1 -W 60 printenv AMQP_ATTEMPT
+	[ "$output" = 6 ]
+}
+
 @test "a setting with the name of a message's variable gets one warning, unless a worker set it" {
 	put 1 2 3
 	AMQP_EXCHANGE=results run -0 worker -q "$queue" -c 2 sh -c 'echo "[$AMQP_EXCHANGE]"'

@@ -71,8 +71,13 @@ environ_attempt(const struct environ_source *from)
 
 	if (from->attempt > 0)
 		return from->attempt;
-	if ((before = headers_number(headers, "x-attempt", INT32_MAX)) == -1 &&
-	    (before = headers_number(headers, "x-delivery-count", INT32_MAX)) == -1)
+	before = headers_number(headers, "x-attempt", INT32_MAX);
+	/* Since RabbitMQ 4.3, only this counts every requeue.  On a first delivery, it is from another queue. */
+	if (before == -1 && from->delivery->redelivered)
+		before = headers_number(headers, "x-acquired-count", INT32_MAX);
+	if (before == -1)
+		before = headers_number(headers, "x-delivery-count", INT32_MAX);
+	if (before == -1)
 		before = from->delivery->redelivered;
 	return (unsigned)before + 1;
 }

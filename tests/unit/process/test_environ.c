@@ -130,9 +130,22 @@ attempts_are_counted(void **state)
 	header("x-delivery-count", RMQ_INT64, "6");
 	make(NULL);
 	assert_string_equal(value("AMQP_ATTEMPT"), "7");
+	header("x-acquired-count", RMQ_INT64, "8");
+	make(NULL);
+	assert_string_equal(value("AMQP_ATTEMPT"), "9");
 	header("x-attempt", RMQ_INT32, "3");
 	make(NULL);
 	assert_string_equal(value("AMQP_ATTEMPT"), "4");
+}
+
+static void
+acquired_count_is_ignored_on_a_first_delivery(void **state)
+{
+	(void)state;
+	delivery.redelivered = false;
+	header("x-acquired-count", RMQ_INT64, "8");
+	make(NULL);
+	assert_string_equal(value("AMQP_ATTEMPT"), "1");
 }
 
 static void
@@ -266,6 +279,7 @@ main(void)
 		cmocka_unit_test_setup_teardown(message_is_described, setup, teardown),
 		cmocka_unit_test_setup_teardown(absent_is_no_variable, setup, teardown),
 		cmocka_unit_test_setup_teardown(attempts_are_counted, setup, teardown),
+		cmocka_unit_test_setup_teardown(acquired_count_is_ignored_on_a_first_delivery, setup, teardown),
 		cmocka_unit_test_setup_teardown(forged_counts_are_not_believed, setup, teardown),
 		cmocka_unit_test_setup_teardown(secrets_are_hidden, setup, teardown),
 		cmocka_unit_test_setup_teardown(settings_are_inherited_but_no_secret, setup, teardown),
