@@ -116,7 +116,7 @@ await_count(struct order_session *s, struct verdict_queue *q)
 	} else {
 		q->values[VERDICT_READY] = e.messages;
 		if (e.count == RMQ_COUNT_STREAM)
-			set_reason(q, "AMQP does not count a stream's consumers");
+			set_reason(q, QUEUE_STREAM_UNCOUNTED);
 		else
 			q->values[VERDICT_CONSUMERS] = e.consumers;
 	}

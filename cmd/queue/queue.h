@@ -5,6 +5,8 @@
 
 #include "tool/opt.h"
 
+#define QUEUE_STREAM_UNCOUNTED "AMQP does not count a stream's consumers"
+
 extern const struct opt queue_declare_options[], queue_delete_options[], queue_stat_options[], queue_wait_options[];
 extern const struct opt queue_list_options[], queue_check_options[], queue_info_options[];
 

@@ -83,10 +83,19 @@ collect_row(const char *name, const struct rmq_event *e)
 	rows[nrows++] = (struct row){ name, .metrics = { [ROW_READY] = e->messages, [ROW_CONSUMERS] = e->consumers } };
 }
 
+static void
+collect_consumers(const char *name, const struct rmq_event *e)
+{
+	if (e->count == RMQ_COUNT_STREAM)
+		tool_warn("warning: queue '%s' may have consumers: " QUEUE_STREAM_UNCOUNTED, name);
+	collect_row(name, e);
+}
+
 /* Counts each queue once.  Returns the exit status of the first failure, unless the broker stops answering. */
 static int
 stat_once(struct order_session *s, char **operands, print_queue *print)
 {
+	rmq_order *count = number == NUMBER_CONSUMERS ? rmq_count_consumers : rmq_count_queue;
 	int status = EX_OK;
 
 	if (!pattern_select(s, operands, &selection))
@@ -100,7 +109,7 @@ stat_once(struct order_session *s, char **operands, print_queue *print)
 
 		s->skips_missing = selection.queues[i].matched;
 		rmq_assume_queue_type(s->mq, selection.queues[i].type);
-		result = order_stat(s, names, rmq_count_queue, print);
+		result = order_stat(s, names, count, print);
 		if (result != EX_OK && (status == EX_OK || s->late))
 			status = result;
 	}
@@ -135,7 +144,8 @@ static int
 print_numbers(struct order_session *s, char **operands)
 {
 	enum row_metric metric = number == NUMBER_READY ? ROW_READY : ROW_CONSUMERS;
-	int status = order_close(s, stat_once(s, operands, collect_row));
+	print_queue *collect = number == NUMBER_READY ? collect_row : collect_consumers;
+	int status = order_close(s, stat_once(s, operands, collect));
 
 	for (size_t i = 0; i < nrows && status == EX_OK; i++)
 		printf("%.0f\n", rows[i].metrics[metric]);

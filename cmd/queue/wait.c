@@ -105,6 +105,8 @@ describe(char *text, size_t size, const struct rmq_event *e)
 	else if ((int64_t)e->messages < messages)
 		snprintf(text, size, "has %" PRIu32 " of %" PRId64 " message%s", e->messages, messages,
 		    plural((uint64_t)messages));
+	else if ((int64_t)e->consumers < consumers && e->count == RMQ_COUNT_STREAM)
+		snprintf(text, size, "may have consumers: " QUEUE_STREAM_UNCOUNTED);
 	else if ((int64_t)e->consumers < consumers)
 		snprintf(text, size, "has %" PRIu32 " of %" PRId64 " consumer%s", e->consumers, consumers,
 		    plural((uint64_t)consumers));
@@ -154,17 +156,22 @@ not_met(const struct order_session *s, const char *name, const struct rmq_event 
 	return causes_status(EX_UNAVAILABLE);
 }
 
-/* Verifying a zero could requeue the very message that is awaited, so it is left until the status depends on it. */
+/*
+ * Verifying a zero could requeue the very message that is awaited, so it is left until the status depends on it.  So is
+ * the probe for a stream, which the broker logs as an error.
+ */
 static void
 verify_last(struct order_session *s, const char *name, struct rmq_event *seen)
 {
 	int64_t deadline = rmq_now() + LAST_COUNT_MS;
+	bool may_be_stream = consumers > 0 && seen->consumers == 0;
 	struct rmq_event e;
 
-	if (empty || seen->count != RMQ_COUNT_UNKNOWN || seen->code != 0 ||
-	    (s->late && !order_await(s, RMQ_ANSWERED, deadline, &e)))
+	if (empty || seen->code != 0 || (seen->count != RMQ_COUNT_UNKNOWN && !may_be_stream))
 		return;
-	rmq_count_queue(s->mq, name);
+	if (s->late && !order_await(s, RMQ_ANSWERED, deadline, &e))
+		return;
+	(may_be_stream ? rmq_count_consumers : rmq_count_queue)(s->mq, name);
 	if (!(s->late = !order_await(s, RMQ_ANSWERED, deadline, &e)))
 		*seen = e;
 }

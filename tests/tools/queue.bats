@@ -230,6 +230,40 @@ setup() {
 	run -74 sh -c 'exec queue stat --print=ready "$1" >&-' sh "$q"
 }
 
+# bats test_tags=slow
+@test "stat --print=consumers and wait --consumers say that a stream's consumers are not counted" {
+	local name uncounted="may have consumers: AMQP does not count a stream's consumers"
+	need_steady_broker
+	queue declare --queue-type stream "$q.empty"
+	fill "$q" 1 --queue-type stream
+	spawn reader receive -q "$q" --offset first
+	await_log '^1$' reader.out
+	await_depth 60 1 "$q"
+	for name in "$q" "$q.empty"; do
+		run -0 --separate-stderr queue stat -W 60 --print=consumers "$name"
+		[ "$output" = 0 ]
+		[ "${stderr:?}" = "queue stat: warning: queue '$name' $uncounted" ]
+		run -1 queue wait -W 2 --consumers 1 "$name"
+		[ "$output" = "queue wait: timed out after 2 s: queue '$name' $uncounted" ]
+	done
+	run -0 queue stat -W 60 --print=ready "$q"
+	[ "$output" = 1 ]
+	run -0 queue stat -W 60 "$q"
+	[ "$output" = "$q 1 0" ]
+}
+
+# bats test_tags=slow
+@test "a classic or quorum queue without consumers is not taken for a stream" {
+	need_steady_broker
+	for type in classic quorum; do
+		fill "$q.$type" 1 --queue-type $type
+		run -0 queue stat -W 60 --print=consumers "$q.$type"
+		[ "$output" = 0 ]
+		run -1 queue wait -W 2 --consumers 1 "$q.$type"
+		[ "$output" = "queue wait: timed out after 2 s: queue '$q.$type' has 0 of 1 consumer" ]
+	done
+}
+
 @test "stat on a terminal is a table" {
 	queue declare "$q-long"
 	queue declare "$q"
