@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -166,6 +167,19 @@ gather_facts(struct worker *w, unsigned i, const struct rmq_event *e)
 		(rmq_server_release(w->mq) == 0 || version_reaches(w->mq, 4, 3)) };
 }
 
+/* Nobody can count the messages that a queue delays natively.  Retry queues are hidden only by a missing permission. */
+static void
+announce_hidden(const char *queue, int64_t secs)
+{
+	char remedy[POLICY_NAME + 100] = "";
+
+	if (!policy_native())
+		snprintf(remedy, sizeof remedy, " (to avoid that, grant the read permission on '%s.*', even if there "
+		    "are no such queues)", queue);
+	tool_warn("cannot count the delayed jobs of queue '%s'; waiting %" PRId64 " s for any that return%s", queue,
+	    secs, remedy);
+}
+
 static void
 announce(const char *queue, const struct finish_facts *f, struct finish_decision d)
 {
@@ -175,8 +189,7 @@ announce(const char *queue, const struct finish_facts *f, struct finish_decision
 	if (d.cause == CAUSE_UNCOUNTED_RETRIES)
 		tool_warn("cannot tell whether the retry queues of '%s' are empty; waiting", queue);
 	else if (d.cause == CAUSE_HIDDEN_RETRIES)
-		tool_warn("cannot count the delayed jobs of queue '%s'; waiting %" PRId64 " s for any that return",
-		    queue, secs);
+		announce_hidden(queue, secs);
 	else if (d.cause == CAUSE_LOST_CONNECTION)
 		tool_warn("the lost connection may still hold jobs; waiting up to %" PRId64 " s for them to return",
 		    secs);
