@@ -22,6 +22,7 @@ teardown_file() { [ -z "${guest_url:-}" ] || delete_guest $user; }
 
 setup() {
 	need_control ctl vhosts
+	[[ $(peer version) != @(4.2.6|4.3.0) ]] || skip "this broker needs the configure permission for every lookup"
 	cd "$BATS_TEST_TMPDIR" || return
 	queue=queue$BATS_TEST_NUMBER
 	exchange=amq.default

@@ -123,3 +123,77 @@ failed job; state the limit with --delivery-limit"* ]]
 		run ! grep warning w.err
 	done
 }
+
+# A queue without retry queues, whose own dead letters go to $queue.own.
+declare_plain() {
+	can_delay || skip "this broker counts every requeue"
+	queue declare "$queue.own"
+	queue declare "$queue" --queue-type quorum --dead-letter-exchange '' --dead-letter-routing-key "$queue.own"
+	put job
+}
+
+# Runs a job that asks for reject-requeue in each run before the Nth, and keeps the worker's messages in w.err.
+succeeds_at() { # N [OPTION...]
+	: >log
+	worker -q "$queue" --exit-map 1=reject-requeue --until-done -W 60 "${@:2}" \
+		sh -c 'echo >>log; [ "$(wc -l <log)" -ge "$0" ]' "$1" 2>w.err
+	has_run "$1"
+}
+
+warned_past_limit() { # START-OF-REMEDY
+	[[ $(<w.err) == "worker: warning: message '"+([!\'])"' can return to queue '$queue' for ever, because its delivery \
+limit does not count these requeues; ${1}let --exit-map retry it, or give --delivery-limit=-1 to let the broker \
+dead-letter or drop it" ]]
+}
+
+@test "reject-requeue warns once past a limit that does not count it, and the job can still succeed" {
+	declare_plain
+	succeeds_at 22
+	[ ! -s w.err ]
+	for option in --prefetch=1 --delivery-limit=-1; do
+		put job
+		succeeds_at 30 $option
+		warned_past_limit 'give --attempts, and either '
+	done
+}
+
+@test "both remedies end a job that reject-requeue repeats past the limit" {
+	declare_plain
+	run -1 worker -q "$queue" --exit-map 1=reject-requeue -c 25 -W 60 false
+	[[ $output == *'for ever'* ]]
+	spawn w worker -q "$queue" --exit-map 1=reject-requeue --attempts 2 --delivery-limit=-1 false
+	await_depth 30 1 "$queue.own"
+	stop_worker
+	run -1 grep warning w.err
+	put job
+	run -1 worker -q "$queue" --exit-map 1=retry --attempts 2 --until-done -W 60 false
+	[ "$(depth "$queue.dead")" = 1 ]
+}
+
+@test "reject-requeue warns past the limit also where retry queues exist, if the worker stays below that limit" {
+	can_delay || skip "this broker counts every requeue"
+	worker --setup -q "$queue"
+	put job
+	succeeds_at 30
+	warned_past_limit 'give --attempts, and either '
+	put job
+	succeeds_at 30 --attempts 6 --delivery-limit 20
+	warned_past_limit ''
+}
+
+@test "reject-requeue past the limit names the missing retry queues, if --attempts could not declare them" {
+	declare_plain
+	succeeds_at 30 --attempts 2 --declare=passive
+	[ "$(grep -c "${unlimited:?}" w.err)" = 1 ]
+	run -1 grep 'give --attempts' w.err
+}
+
+@test "no warning past the limit for nack-requeue, or for reject-requeue on a classic queue" {
+	declare_plain
+	succeeds_at 30 --exit-map 1=nack-requeue
+	[ ! -s w.err ]
+	queue+=.classic
+	fill "$queue" 1 --queue-type classic
+	succeeds_at 30
+	[ ! -s w.err ]
+}

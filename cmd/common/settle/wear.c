@@ -8,6 +8,7 @@
 #include "tool/tool.h"
 
 #define COUNT "x-delivery-count"
+#define ACQUIRED "x-acquired-count"
 
 enum { UNSTATED = -2, DEFAULT_LIMIT = 20 };
 
@@ -49,7 +50,7 @@ wear_nack_counts(const struct rmq *mq)
 bool
 wear_shows_quorum(const struct rmq_delivery *d)
 {
-	return rmq_has_header(d->properties, COUNT) || rmq_has_header(d->properties, "x-acquired-count");
+	return rmq_has_header(d->properties, COUNT) || rmq_has_header(d->properties, ACQUIRED);
 }
 
 static const struct rmq_table *
@@ -94,7 +95,7 @@ nack_may_drop(struct rmq *mq, const struct rmq_delivery *d, int64_t count)
 {
 	const struct rmq_table *headers = count > 0 ? headers_of(mq, d) : NULL;
 
-	if (wear_nack_counts(mq) || (count > 0 && !headers_have(headers, "x-acquired-count")))
+	if (wear_nack_counts(mq) || (count > 0 && !headers_have(headers, ACQUIRED)))
 		return count >= wear_threshold();
 	return may_exceed_limit(headers, count);
 }
@@ -119,6 +120,17 @@ wear_is_counted(struct rmq *mq, const struct rmq_delivery *d)
 {
 	return (stated_limit == 1 || (d->redelivered && wear_count(mq, d) > 0)) && wear_limit() >= 0 &&
 	    wear_nack_counts(mq) && rmq_queue_type(mq, d->consumer) != RMQ_QUEUE_CLASSIC;
+}
+
+/* The default stands in for a limit of -1, which users also give to let the queue's real limit apply. */
+bool
+wear_is_past_limit(struct rmq *mq, const struct rmq_delivery *d)
+{
+	int64_t limit = wear_limit() < 0 ? DEFAULT_LIMIT : wear_limit();
+
+	if (!d->redelivered || wear_nack_counts(mq) || !rmq_has_header(d->properties, ACQUIRED))
+		return false;
+	return headers_number(headers_of(mq, d), ACQUIRED, INT32_MAX) > limit;
 }
 
 /* A limit that is not stated may be lower than the default. */

@@ -30,6 +30,8 @@ int	wear_prevent_restart(void);	/* says why, and returns the exit status that su
 int64_t	wear_count(struct rmq *mq, const struct rmq_delivery *d);	/* -1: the message shows no delivery count */
 enum wear wear_of(struct rmq *mq, const struct rmq_delivery *d);
 bool	wear_is_counted(struct rmq *mq, const struct rmq_delivery *d);	/* a nack could exceed a limit of 1 */
+/* It has returned more often than the limit allows, which RabbitMQ 4.3 permits by not counting basic.nack. */
+bool	wear_is_past_limit(struct rmq *mq, const struct rmq_delivery *d);
 bool	wear_may_be_last(struct rmq *mq, const struct rmq_delivery *d);	/* the next requeue of a worn message */
 
 #endif

@@ -68,6 +68,7 @@ const char *copies_remedy(const struct copies *c);	/* for COPIES_OFF */
 void	copies_warn_off(struct copies *c);	/* once, if that is the state */
 /* Once, if the task's queue has a delivery limit that leads nowhere known.  `counts': this requeue uses it up. */
 void	copies_warn_route(const struct task *t, bool counts);
+void	copies_warn_past_limit(const struct task *t);	/* instead of that, if a requeued job has outlived the limit */
 void	copies_recount(struct copies *c, struct rmq *mq, bool verify);	/* while no delivery is unsettled */
 int64_t	copies_waiting(const struct copies *c);	/* in the retry queues, by that count */
 void	copies_delivered(struct copies *c, const struct rmq_delivery *d);	/* a retry lowers it */

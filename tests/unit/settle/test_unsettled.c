@@ -8,6 +8,7 @@
 
 #include "peer.h"
 #include "settle/unsettled.h"
+#include "settle/wear.h"
 
 enum { NO_COUNT = -1, MAX_DELIVERIES = 1000 };
 
@@ -336,6 +337,34 @@ a_lost_channel_settles_nothing(void **state)
 	expect_done();
 }
 
+static bool
+is_past_limit(int64_t acquired, bool redelivered)
+{
+	struct rmq_delivery d = { .redelivered = redelivered };
+	struct rmq_table *headers = rmq_table_new();
+	struct rmq_error error = { 0 };
+	uint8_t encoded[256];
+
+	if (acquired != NO_COUNT)
+		assert_true(rmq_table_set_integer(headers, "x-acquired-count", RMQ_INT64, acquired, &error));
+	d.properties.data = encoded;
+	d.properties.len = (size_t)properties_encode(&(struct rmq_properties){ .headers = headers }, encoded,
+	    sizeof encoded, &error);
+	rmq_table_free(headers);
+	return wear_is_past_limit(source.mq, &d);
+}
+
+/* On a first delivery, and before RabbitMQ 4.3, x-acquired-count was written by the publisher. */
+static void
+only_uncounted_requeues_pass_the_limit(void **state)
+{
+	(void)state;
+	assert_int_equal(is_past_limit(21, true), is_43());
+	assert_false(is_past_limit(20, true));
+	assert_false(is_past_limit(21, false));
+	assert_false(is_past_limit(NO_COUNT, true));
+}
+
 #define ON(version, test) { #test " on " version, test, subscribe, finish, (char[]){ version } }
 #define ON_ALL(test) ON("3.10.8", test), ON("4.0.5", test), ON("4.3.6", test)
 
@@ -351,6 +380,7 @@ main(void)
 		ON_ALL(a_lost_channel_settles_nothing),
 		ON_ALL(a_classic_queue_is_left_to_the_close),
 		ON_ALL(a_full_queue_holds_the_original),
+		ON_ALL(only_uncounted_requeues_pass_the_limit),
 		ON("4.3.6", acks_are_combined_up_to_the_first_gap),
 		ON("4.3.6", a_queue_that_may_be_classic_is_nacked_in_batches),
 	};
