@@ -136,7 +136,7 @@ fails_twice() { # [OPTION...]
 }
 
 @test "receive, worker" {
-	worker --setup -q "$queue" --attempts 1
+	worker --setup -q "$queue"
 	put 1 2 3
 	grant "$row"
 	quietly receive -q "$queue" -c 1 -W 60

@@ -183,7 +183,7 @@ dead-letter or drop it" ]]
 
 @test "reject-requeue past the limit names the missing retry queues, if --attempts could not declare them" {
 	declare_plain
-	succeeds_at 30 --attempts 2 --declare=passive
+	succeeds_at 30 --exit-map strict --exit-map 1=reject-requeue --attempts 2 --declare=passive
 	[ "$(grep -c "${unlimited:?}" w.err)" = 1 ]
 	run -1 grep 'give --attempts' w.err
 }
