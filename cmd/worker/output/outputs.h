@@ -4,7 +4,7 @@
  *
  *	by default		the job inherits the worker's standard output; inherited.h watches that
  *	--tag			a pipe, which printer.h passes on line by line
- *	--collect		a file of captures.h, which printer.h writes in one piece
+ *	--collect		a file of stdout_files.h, which printer.h writes in one piece
  *	--reply, --forward	such a file, which the caller publishes, whatever the other options say
  *
  * A resident handler that forwards into a pipe does not inherit it, as a child that outlived the worker would keep the
@@ -16,10 +16,10 @@
 #ifndef WORKER_OUTPUTS_H
 #define WORKER_OUTPUTS_H
 
-#include "worker/output/captures.h"
 #include "worker/output/inherited.h"
 #include "worker/output/job_output.h"
 #include "worker/output/printer.h"
+#include "worker/output/stdout_files.h"
 #include "worker/output/tag.h"
 
 struct outputs_config {
@@ -32,7 +32,7 @@ struct outputs_config {
 
 struct outputs {
 	struct outputs_config config;
-	struct captures	 captures;
+	struct stdout_files files;
 	struct printer	 printer;
 	struct inherited inherited;
 	struct tag	 tag;

@@ -18,7 +18,7 @@ struct printout {
 	struct printer		*printer;
 	void			*owner;
 	struct command_pipe	*pipe;		/* its source, or NULL for a file */
-	const struct captured	*file;
+	const struct stdout_file	*file;
 	struct lines		 lines;		/* adds the tags to the file */
 	int64_t			 offset;	/* how much of the file has been added to the output */
 	uint64_t		 cookie;	/* marks its end in the output; 0: it has not all been added */
@@ -102,7 +102,7 @@ printer_add_pipe(struct printer *p, void *owner, const char *tag, int *writer)
 }
 
 struct printout *
-printer_add_file(struct printer *p, void *owner, const char *tag, const struct captured *file)
+printer_add_file(struct printer *p, void *owner, const char *tag, const struct stdout_file *file)
 {
 	struct printout *job = printout_new(p, owner);
 
@@ -117,7 +117,7 @@ printer_add_file(struct printer *p, void *owner, const char *tag, const struct c
 int64_t
 printer_job_size(const struct printout *job)
 {
-	return job->pipe != NULL ? (int64_t)job->pipe->received : captures_size(job->file);
+	return job->pipe != NULL ? (int64_t)job->pipe->received : stdout_files_size(job->file);
 }
 
 static bool
@@ -149,7 +149,7 @@ add_file(struct printout *job)
 	char chunk[CHUNK];
 
 	for (int i = 0; i < CHUNKS_PER_TURN && !output_full(out); i++) {
-		ssize_t n = captures_read(job->file, chunk, sizeof chunk, job->offset);
+		ssize_t n = stdout_files_read(job->file, chunk, sizeof chunk, job->offset);
 
 		if (n == -1) {
 			output_fail(out, errno);

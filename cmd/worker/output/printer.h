@@ -14,8 +14,8 @@
 #include <sys/queue.h>
 
 #include "worker/control/shutdown.h"
-#include "worker/output/captures.h"
 #include "worker/output/pipes.h"
+#include "worker/output/stdout_files.h"
 
 enum printer_mode {
 	PRINT_NOTHING,	/* the worker leaves its standard output to the commands */
@@ -52,7 +52,8 @@ void	printer_chat(struct printer *printer, const char *line);	/* does nothing wi
  * `writer' is set to the command's end of the pipe, which the caller closes.  The file must outlive its printout.
  */
 struct printout *printer_add_pipe(struct printer *printer, void *owner, const char *tag, int *writer);
-struct printout *printer_add_file(struct printer *printer, void *owner, const char *tag, const struct captured *file);
+struct printout *printer_add_file(struct printer *printer, void *owner, const char *tag,
+	    const struct stdout_file *file);
 /* Call when a job has ended.  Returns true if its owner must wait for printer_next_finished(). */
 bool	printer_job_ended(struct printout *printout);
 bool	printer_has_lost(const struct printout *printout);	/* it can never be written whole */

@@ -9,15 +9,15 @@
 #include <sys/inotify.h>
 
 int
-reopening_watch(struct reopening *r, const struct output_file *file)
+reopening_watch(struct reopening *r, const struct temp_file *file)
 {
-	char path[OUTPUT_FILE_PATH];
+	char path[TEMP_FILE_PATH];
 
 	if (r->wanted && r->fd == -1)
 		r->fd = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
 	if (r->fd == -1)
 		return -1;
-	output_file_path(file->fd, path);
+	temp_file_path(file->fd, path);
 	return inotify_add_watch(r->fd, path, IN_OPEN);
 }
 
@@ -47,7 +47,7 @@ reopening_check(struct reopening *r, int watch)
 }
 #else
 int
-reopening_watch(struct reopening *r, const struct output_file *file)
+reopening_watch(struct reopening *r, const struct temp_file *file)
 {
 	(void)r;
 	(void)file;

@@ -8,7 +8,7 @@
 #ifndef WORKER_REOPENING_H
 #define WORKER_REOPENING_H
 
-#include "worker/output/output_file.h"
+#include "worker/output/temp_file.h"
 
 struct reopening {
 	int	 fd;	/* the inotify descriptor; -1: there is none yet, or any more */
@@ -18,7 +18,7 @@ struct reopening {
 void	reopening_init(struct reopening *reopening);
 void	reopening_close(struct reopening *reopening);
 /* Returns a watch descriptor, or -1.  The watch ends with reopening_check(), or when the file is gone. */
-int	reopening_watch(struct reopening *reopening, const struct output_file *file);
+int	reopening_watch(struct reopening *reopening, const struct temp_file *file);
 /* Call when a job has ended, before the worker itself opens the file again.  Gives the hint if it is due. */
 void	reopening_check(struct reopening *reopening, int watch);
 

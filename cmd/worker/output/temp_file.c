@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* See output_file.h. */
+/* See temp_file.h. */
 #include <sys/stat.h>
 
 #include <errno.h>
@@ -10,12 +10,12 @@
 #include <unistd.h>
 
 #include "process/job.h"
-#include "worker/output/output_file.h"
+#include "worker/output/temp_file.h"
 
 enum { MIN_BLOCK = 512 };	/* divides the block size of every file system */
 
 const char *
-output_file_folder(void)
+temp_file_folder(void)
 {
 	const char *folder = getenv("TMPDIR");
 
@@ -32,7 +32,7 @@ create(void)
 	char path[512];
 	int fd = -1, n;
 
-	n = snprintf(path, sizeof path, "%s/worker.XXXXXX", output_file_folder());
+	n = snprintf(path, sizeof path, "%s/worker.XXXXXX", temp_file_folder());
 	if (n < (int)sizeof path && (fd = mkstemp(path)) != -1)
 		unlink(path);
 	else
@@ -46,17 +46,17 @@ create(void)
 }
 
 void
-output_file_path(int fd, char path[OUTPUT_FILE_PATH])
+temp_file_path(int fd, char path[TEMP_FILE_PATH])
 {
-	snprintf(path, OUTPUT_FILE_PATH, "/proc/self/fd/%d", fd);
+	snprintf(path, TEMP_FILE_PATH, "/proc/self/fd/%d", fd);
 }
 
 static int
 reopen(int fd, int flags)
 {
-	char path[OUTPUT_FILE_PATH];
+	char path[TEMP_FILE_PATH];
 
-	output_file_path(fd, path);
+	temp_file_path(fd, path);
 	return open(path, flags | O_CLOEXEC);
 }
 
@@ -78,7 +78,7 @@ try_lease(int fd)
 
 /* NFS refuses a lease with EAGAIN also without a writer, so one is tried while the new file has none. */
 static bool
-open_with_leases(struct output_file *file, int *writer)
+open_with_leases(struct temp_file *file, int *writer)
 {
 	int created = create(), reader;
 
@@ -92,16 +92,16 @@ open_with_leases(struct output_file *file, int *writer)
 		close(reader);
 		return false;
 	}
-	*file = (struct output_file){ .fd = reader, .takes_leases = true };
+	*file = (struct temp_file){ .fd = reader, .takes_leases = true };
 	return true;
 }
 
 bool
-output_file_open(struct output_file *file, int *writer)
+temp_file_open(struct temp_file *file, int *writer)
 {
 	if (open_with_leases(file, writer))
 		return true;
-	*file = (struct output_file){ .fd = create() };
+	*file = (struct temp_file){ .fd = create() };
 	if (file->fd == -1)
 		return false;
 	if ((*writer = fcntl(file->fd, F_DUPFD_CLOEXEC, STDERR_FILENO + 1)) == -1)
@@ -110,7 +110,7 @@ output_file_open(struct output_file *file, int *writer)
 }
 
 int64_t
-output_file_size(const struct output_file *file)
+temp_file_size(const struct temp_file *file)
 {
 	struct stat st;
 
@@ -119,7 +119,7 @@ output_file_size(const struct output_file *file)
 
 /* A lock would tell the same, but would hang a job that locks its own output. */
 bool
-output_file_has_writer(const struct output_file *file)
+temp_file_has_writer(const struct temp_file *file)
 {
 	return file->takes_leases && try_lease(file->fd) == EAGAIN;
 }
@@ -127,7 +127,7 @@ output_file_has_writer(const struct output_file *file)
 static int
 append_and_undo(int fd, off_t end, size_t size)
 {
-	static const char zeros[OUTPUT_FILE_BLOCK];
+	static const char zeros[TEMP_FILE_BLOCK];
 	size_t done = 0;
 	int error = 0;
 
@@ -145,7 +145,7 @@ append_and_undo(int fd, off_t end, size_t size)
 }
 
 int
-output_file_probe(const struct output_file *file, size_t size)
+temp_file_probe(const struct temp_file *file, size_t size)
 {
 	struct stat st;
 	int error, writer;
@@ -164,7 +164,7 @@ output_file_probe(const struct output_file *file, size_t size)
 }
 
 bool
-output_file_is_untouched(const struct output_file *file)
+temp_file_is_untouched(const struct temp_file *file)
 {
 	struct stat st;
 
@@ -172,9 +172,9 @@ output_file_is_untouched(const struct output_file *file)
 }
 
 bool
-output_file_may_be_cut(const struct output_file *file)
+temp_file_may_be_cut(const struct temp_file *file)
 {
-	int64_t size = output_file_size(file);
+	int64_t size = temp_file_size(file);
 
-	return !output_file_is_untouched(file) && (size == -1 || size % MIN_BLOCK == 0);
+	return !temp_file_is_untouched(file) && (size == -1 || size % MIN_BLOCK == 0);
 }
