@@ -261,8 +261,11 @@ unstarted_delay(const struct admission *a, const struct admission_facts *f)
 }
 
 /*
- * Returns when to replace with copies the unstarted messages whose requeue may exceed a delivery limit; -1: never.
- * If the queue has no backlog, a copy at its end loses no place.
+ * Some unstarted messages cannot be requeued for other workers, as that might exceed their delivery limit.  They can
+ * only leave as copies, which go to the end of the queue.  Returns the time for that, or -1 to keep them.
+ *
+ * They leave if a peer is waiting and the queue is empty, because no other message can then overtake the copies.
+ * Otherwise they leave only if the worker holds more of them than it needs.
  */
 static int64_t
 replace_at(const struct admission *a, const struct admission_facts *f)
