@@ -250,7 +250,7 @@ write_handler() { # WORDS-THAT-ANSWER
 
 @test "-- or an option is not taken for the queue's name, unless it is attached" {
 	for option in --forward --forward-lines; do
-		for word in -- --until-eof --attempts=3 -P -P4 -I{} -W1s; do
+		for word in -- --until-eof --attempts=3 -P -x -P4 -I{} -W1s; do
 			run -64 worker -q "$queue" --until-empty "$option" "$word" cat
 			[[ $output == "worker: $option: needs an argument before $word; is a variable empty?"* ]]
 		done
@@ -260,6 +260,14 @@ write_handler() { # WORDS-THAT-ANSWER
 	put b
 	run -0 stage --forward -results -- cat
 	[ "$(get_pika --)$(get_pika -results)" = ab ]
+}
+
+@test "a word that begins like an option without a value is a queue's name" {
+	for name in -x.name -v2; do
+		put a
+		run -0 stage --forward "$name" -- cat
+		[ "$(get_pika "$name")" = a ]
+	done
 }
 
 @test "the options of a stage among a command's arguments get a warning only on a terminal" {

@@ -199,15 +199,22 @@ is_safety_option(const struct parser *p, const char *value)
 	return safety != NULL && safety->set != NULL;
 }
 
-/* A short option counts only if no letter follows, as in -P4 or -I{}, because "-results" may be a name. */
+/*
+ * A short option counts if it stands alone, or takes a value that is attached as in -P4 or -I{}.  A value that begins
+ * with a letter does not count, because "-results" may be a name.
+ */
 static bool
 is_option_or_separator(const struct parser *p, const char *word)
 {
+	const struct opt *o;
+
 	if (word[0] != '-' || word[1] == '\0')
 		return false;
 	if (word[1] == '-')
 		return word[2] == '\0' || find_long(p->groups, word + 2, strcspn(word + 2, "=")) != NULL;
-	return find_short(p->groups, word[1]) != NULL && !isalpha((unsigned char)word[2]);
+	if ((o = find_short(p->groups, word[1])) == NULL)
+		return false;
+	return word[2] == '\0' || (o->arg != NULL && !isalpha((unsigned char)word[2]));
 }
 
 /* After an unset variable, as in "-o $FILE --peek", the next option would become the value. */
