@@ -85,19 +85,20 @@ write_handler() { # WORDS-THAT-ANSWER
 	TRACEPARENT=00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01 run -0 stage --forward "$next" -H k=new -- cat
 	receive -q "$next" -c 1 -J >message
 	[ "$(json 'sorted(it["properties"].pop("headers").items())' message)" = \
-		'[["deep", {"l": [{"$int32": 1}]}], ["k", "new"], ["n", {"$int32": 5}], ["x-mine", true]]' ]
+		'[["deep", {"l": [{"$int32": 1}]}], ["k", "new"], ["n", {"$int32": 5}], ["timestamp_in_ms", {"$int32": 5000}], ["x-mine", true]]' ]
 	[ "$(json 'sorted(p for p in it["properties"].items() if p[0] not in ("headers", "message_id"))' message)" = \
 		'[["correlation_id", "c"], ["delivery_mode", 2], ["priority", 3], ["reply_to", "r"]]' ]
 }
 
 @test "--unset removes inherited headers and properties, but nothing that the worker sets" {
 	work-publish -q "$queue" --message-id m --priority 3 --reply-to r \
-		-H compression=gzip -H trace-a=1 -H trace-b=2 -H k=old -H traced=yes a
-	run -0 stage --forward "$next" -H k=new -H timestamp_in_ms=1 -C a/b --unset compression --unset 'trace-*' --unset k \
+		-H compression=gzip -H trace-a=1 -H trace-b=2 -H k=old -H traced=yes -H timestamp_in_ms=1 a
+	run -0 stage --forward "$next" -H k=new -H x-received-from=1 -C a/b --unset compression --unset 'trace-*' --unset k \
+		--unset timestamp_in_ms \
 		--unset priority --unset correlation-id --unset content-type --unset delivery-mode --unset message-id -- cat
 	receive -q "$next" -c 1 -J >message
 	[ "$(json 'sorted(it["properties"]["headers"].items())' message)" = \
-		'[["k", "new"], ["timestamp_in_ms", "1"], ["traced", "yes"]]' ]
+		'[["k", "new"], ["traced", "yes"], ["x-received-from", "1"]]' ]
 	[ "$(json 'sorted(it["properties"]), it["properties"]["delivery_mode"]' message)" = \
 		'[["content_type", "delivery_mode", "headers", "message_id", "reply_to"], 2]' ]
 }

@@ -17,7 +17,6 @@ enum { PERSISTENT = 2, NUMBER_SIZE = 24 };
 static const struct field broker_headers[] = {
 	{ .header = "x-amqp-1.0-*" },		/* before RabbitMQ 4.0, AMQP 1.0 clients would get the input's id */
 	{ .header = "x-received-from" },	/* federation would skip the brokers that the input has visited */
-	{ .header = "timestamp_in_ms" },	/* the broker keeps an existing one by default */
 };
 
 static struct field	*unset;
