@@ -86,13 +86,18 @@ handle_unavailable(struct worker *w)
 	}
 }
 
-/* A socket does not count, because that is what a service manager gives to a worker that is in no pipeline. */
+/*
+ * A socket does not count, because that is what a service manager gives to a worker that is in no pipeline.  Without
+ * --until-eof, the pipe may only lead to a logger, as under cron, so that counts only on a terminal.
+ */
 static bool
 is_piped_stage(const struct worker *w)
 {
 	struct stat st;
 
-	return (pipeline_forwards() || w->until_eof) && fstat(STDOUT_FILENO, &st) == 0 && S_ISFIFO(st.st_mode);
+	if (!w->until_eof && !(pipeline_forwards() && tool_has_terminal()))
+		return false;
+	return fstat(STDOUT_FILENO, &st) == 0 && S_ISFIFO(st.st_mode);
 }
 
 /* pipeline_warn_of_peers() needs the answer.  The session may be too busy to ask, so this is repeated. */

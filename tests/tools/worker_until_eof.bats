@@ -99,7 +99,8 @@ write_stages() { # PAGE-THAT-FAILS
 	spawn other worker -q "$queue" -- sh -c 'echo ran >>log; until [ -e go ]; do sleep 0.05; done'
 	await 10 has_run 1
 	[ "$(into_pipe --until-eof --forward "$queue.next")" = "$warning" ]
-	[ "$(into_pipe --until-done --forward "$queue.next")" = "$warning" ]
+	[ -z "$(into_pipe --until-done --forward "$queue.next")" ]
+	[[ $(on_terminal "worker -q $queue --until-done --forward $queue.next -- cat | cat") == *"$warning"* ]]
 	[ "$(into_pipe --until-eof)" = "$warning" ]
 	[ -z "$(into_pipe --until-done)" ]
 	worker -q "$queue" --until-eof --forward "$queue.next" -- cat </dev/null >file 2>&1
