@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /* See temp_file.h. */
 #include <sys/stat.h>
+#ifdef __linux__
+#include <sys/vfs.h>
+#endif
 
 #include <errno.h>
 #include <fcntl.h>
@@ -14,6 +17,12 @@
 
 enum { MIN_BLOCK = 512 };	/* divides the block size of every file system */
 
+/* As in statfs(2).  musl has no header with these. */
+#define TYPE_TMPFS	0x01021994U
+#define TYPE_EXT4	0x0000ef53U
+#define TYPE_XFS	0x58465342U
+#define TYPE_BTRFS	0x9123683eU
+
 const char *
 temp_file_folder(void)
 {
@@ -24,7 +33,7 @@ temp_file_folder(void)
 
 /*
  * The file is in memory only if the folder is unusable.  It is append-only, because a command may open its standard
- * output a second time, as /dev/stdout.  Its modification time is 0 until the first write, even one that fails.
+ * output a second time, as /dev/stdout.  Its modification time is 0 until the first write.
  */
 static int
 create(void)
@@ -163,12 +172,27 @@ temp_file_probe(const struct temp_file *file, size_t size)
 	return error;
 }
 
+/* True if even a write that fails sets the modification time.  That is not so on ZFS, which overlayfs may hide. */
+static bool
+records_failed_writes(int fd)
+{
+#ifdef __linux__
+	struct statfs fs;
+	uint32_t type = fstatfs(fd, &fs) == 0 ? (uint32_t)fs.f_type : 0;
+
+	return type == TYPE_TMPFS || type == TYPE_EXT4 || type == TYPE_XFS || type == TYPE_BTRFS;
+#else
+	(void)fd;
+	return false;
+#endif
+}
+
 bool
 temp_file_is_untouched(const struct temp_file *file)
 {
 	struct stat st;
 
-	return fstat(file->fd, &st) == 0 && st.st_mtime == 0 && st.st_size == 0;
+	return fstat(file->fd, &st) == 0 && st.st_mtime == 0 && st.st_size == 0 && records_failed_writes(file->fd);
 }
 
 bool

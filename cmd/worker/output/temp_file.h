@@ -25,9 +25,9 @@ bool	temp_file_has_writer(const struct temp_file *file);
  * Returns 0 or an errno value.  The file's command must have ended.
  */
 int	temp_file_probe(const struct temp_file *file, size_t size);
-/* True if nobody has tried to write to it.  An empty file may have had a write that failed. */
+/* True if it is known that nobody has tried to write to it.  An empty file may have had a write that failed. */
 bool	temp_file_is_untouched(const struct temp_file *file);
-/* For a running command and a full folder: true if it has tried to write, and the file's last block has no room. */
+/* For a running command and a full folder: true if it may have tried to write, and its last block has no room. */
 bool	temp_file_may_be_cut(const struct temp_file *file);
 
 #endif
