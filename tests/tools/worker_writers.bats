@@ -163,6 +163,16 @@ forwards_through_tee() { # JOBS
 	[ "$(depth "$queue")" = 0 ]
 }
 
+# bats test_tags=timing
+@test "a stop still forwards what a writer adds two seconds later" {
+	put a
+	spawn w worker -q "$queue" --forward "$next" -- sh -c '(./reaped $$; echo >>log; ./linger; sleep 2; echo late) &'
+	await 10 has_run 1
+	touch go
+	stop_worker
+	[ "$(bodies)" = late ]
+}
+
 @test "a job that is awaited survives a lost connection without running again" {
 	spawn_proxy
 	work-publish -q "$queue" --message-id m1 a

@@ -7,6 +7,7 @@
 enum {
 	WAIT_MS = 1000,
 	FORWARD_WAIT_MS = 10 * 1000,
+	STOP_WAIT_MS = 5000,	/* `docker stop' kills after ten seconds */
 	QUIET_MS = 1000,	/* an output that has not changed for so long counts as complete, unless it is empty */
 	MAX_INTERVAL_MS = 50
 };
@@ -46,7 +47,7 @@ writers_keep_waiting(struct writers *w, int64_t size, int64_t now)
 void
 writers_stop(struct writers *w, int64_t grace_left_ms, int64_t now)
 {
-	int64_t wait_ms = MIN(grace_left_ms / 2, WAIT_MS);
+	int64_t wait_ms = MIN(grace_left_ms / 2, STOP_WAIT_MS);
 
 	w->deadline = MIN(w->deadline, now + wait_ms);
 	w->check_at = MIN(w->check_at, w->deadline);

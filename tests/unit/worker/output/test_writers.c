@@ -65,10 +65,12 @@ test_an_output_is_forwarded_after_a_quiet_second(void **state)
 }
 
 static void
-test_a_stop_leaves_half_the_grace_and_a_second_at_most(void **state)
+test_a_stop_leaves_half_the_grace_and_five_seconds_at_most(void **state)
 {
 	(void)state;
-	assert_int_equal(given_up_at((struct situation){ true, 0, NEVER, NEVER, 2000, 30000 }), 3000);
+	assert_int_equal(given_up_at((struct situation){ true, 0, NEVER, NEVER, 2000, 30000 }), 7000);
+	assert_int_equal(given_up_at((struct situation){ true, 0, NEVER, NEVER, 2000, 6000 }), 5000);
+	assert_int_equal(given_up_at((struct situation){ true, 0, NEVER, NEVER, 8000, 30000 }), 10000);
 	assert_int_equal(given_up_at((struct situation){ true, 0, NEVER, NEVER, 2000, 600 }), 2300);
 	assert_int_equal(given_up_at((struct situation){ true, 0, NEVER, NEVER, 2000, 0 }), 2000);
 	assert_int_equal(given_up_at((struct situation){ false, 0, NEVER, NEVER, 900, 30000 }), 1000);
@@ -81,7 +83,7 @@ main(void)
 		cmocka_unit_test(test_a_reply_waits_for_one_second),
 		cmocka_unit_test(test_an_empty_or_growing_output_is_forwarded_after_ten_seconds),
 		cmocka_unit_test(test_an_output_is_forwarded_after_a_quiet_second),
-		cmocka_unit_test(test_a_stop_leaves_half_the_grace_and_a_second_at_most),
+		cmocka_unit_test(test_a_stop_leaves_half_the_grace_and_five_seconds_at_most),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
