@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034,SC2154 # variables of the tests and of broker.bash
+# shellcheck shell=bash disable=SC2034,SC2154,SC2016 # variables of the tests and of broker.bash; other shells' code
 # SPDX-License-Identifier: MIT
 # What the tests of the worker share.
 
@@ -54,6 +54,13 @@ write_job() {
 	END
 	printf '#!/bin/sh\n./child\nexit $?\n' >job
 	chmod +x job child
+}
+
+# ./linger keeps its standard output open until ./go exists.  ./reaped PID returns once the worker has seen that exit.
+write_waiters() {
+	printf '#!/bin/sh\nuntil [ -e go ] || [ ! -e linger ]; do sleep 0.05; done\n' >linger
+	printf '#!/bin/sh\nwhile kill -0 "$1" 2>/dev/null; do sleep 0.02; done\n' >reaped
+	chmod +x linger reaped
 }
 
 have_started() { [ "$(grep -c -e "$2" started)" -eq "$1" ]; } # N PATTERN
