@@ -3,6 +3,7 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include "loop/limits.h"
 #include "loop/loop.h"
 #include "output/progress.h"
 #include "tool/tool.h"
@@ -122,16 +123,24 @@ wait_for_exits(struct worker *w)
 	return runner_stop(w->runner);
 }
 
-/* A worker that was told to stop waits only for --grace. */
+/* Returns until when the output that is left after the last job may hold the worker; -1: without a limit. */
+static int64_t
+output_limit(const struct worker *w, int64_t now)
+{
+	const struct shutdown *s = &w->shutdown;
+
+	if (shutdown_is_urgent(s))
+		return now + shutdown_grace_left_ms(s, now);
+	return limits_deadline() != -1 ? limits_deadline() + s->grace_ms : -1;
+}
+
 static void
 wait_for_relay(struct worker *w, struct relay *relay)
 {
-	int64_t end = -1;
+	int64_t now = rmq_now(), end = output_limit(w, now);
 
-	if (shutdown_is_urgent(&w->shutdown)) {
-		end = rmq_now() + w->shutdown.grace_ms;
-		writers_stop(&relay->writers, w->shutdown.grace_ms, rmq_now());
-	}
+	if (end != -1)
+		writers_stop(&relay->writers, end - now, now);
 	while (relay_continues(relay, rmq_now()) && (end == -1 || rmq_now() < end))
 		if (!wait_at_end(w, loop_earlier(end, relay_deadline(relay))))
 			return;

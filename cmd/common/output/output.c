@@ -48,6 +48,12 @@ output_keep_whole(struct output *out)
 }
 
 void
+output_keep_lines(struct output *out)
+{
+	out->atomic_lines = out->pipe;
+}
+
+void
 output_guard(struct output *out)
 {
 	out->guarded = out->kind == OUTPUT_FILE && out->named == NULL && named_is_linked(out->fd);

@@ -63,6 +63,7 @@ struct output {
 	bool		 guarded;	/* see output_guard() */
 	bool		 deleted;	/* the error is that of a guarded file */
 	bool		 whole;		/* see output_keep_whole() */
+	bool		 atomic_lines;	/* see output_keep_lines() */
 	bool		 appends;	/* the file has O_APPEND */
 	struct named_file *named;	/* the name that is followed, or NULL */
 	struct folder	*folder;	/* of OUTPUT_FOLDER */
@@ -93,6 +94,8 @@ void	output_open(struct output *, int fd, bool sync, unsigned group);
 void	output_open_named(struct output *out, struct named_file *file, bool sync, unsigned group);
 /* No write to a regular file ends inside a record, so others can append too.  A record must then fit in memory. */
 void	output_keep_whole(struct output *out);
+/* Lines of up to PIPE_BUF bytes enter a pipe in one piece, so others can write to it too.  Nothing is held back. */
+void	output_keep_lines(struct output *out);
 /* Makes the deletion of a regular file an error, so that no later record is settled. */
 void	output_guard(struct output *out);
 /* Each record becomes a file; the folder outlives the output and says whether files are synced. */

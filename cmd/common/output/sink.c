@@ -9,6 +9,7 @@
 #include <limits.h>
 #include <poll.h>
 #include <stdio.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "output/sink.h"
@@ -62,9 +63,32 @@ write_shared(int fd, const char *data, size_t len)
 	return write(fd, data, len < PIPE_BUF ? len : PIPE_BUF);
 }
 
+/* Returns the lines at the start of `text' that fit into PIPE_BUF, or else its first line. */
+static struct iovec
+first_lines(struct iovec text)
+{
+	const char *data = text.iov_base, *newline;
+
+	if (text.iov_len <= PIPE_BUF)
+		return text;
+	for (size_t len = PIPE_BUF; len > 0; len--)
+		if (data[len - 1] == '\n')
+			return (struct iovec){ text.iov_base, len };
+	if ((newline = memchr(data, '\n', text.iov_len)) != NULL)
+		text.iov_len = (size_t)(newline - data) + 1;
+	return text;
+}
+
 ssize_t
 sink_write(struct output *out, const struct iovec *parts, int count)
 {
+	struct iovec lines;
+
+	if (out->atomic_lines) {
+		lines = first_lines(parts[0]);
+		parts = &lines;
+		count = 1;
+	}
 	switch (out->kind) {
 	case OUTPUT_SOCKET:
 		return send(out->fd, parts->iov_base, parts->iov_len, MSG_DONTWAIT);

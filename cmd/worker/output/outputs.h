@@ -8,7 +8,7 @@
  *	--reply, --forward	such a file, which the caller publishes, whatever the other options say
  *
  * A resident handler that forwards into a pipe does not inherit it, as a child that outlived the worker would keep the
- * next stage from ending.
+ * next stage from ending.  printer.h passes its bytes on, and its jobs wait for that.
  *
  * Standard error is a pipe if its lines get a tag, must not mix with the progress line, or explain a failure later.
  * This folder knows no task: it returns the `owner' that the caller has given for a job.
@@ -38,7 +38,7 @@ struct outputs {
 	struct tag	 tag;
 };
 
-/* A command that is about to start. */
+/* A job that is about to start. */
 struct outputs_request {
 	void		*owner;
 	bool		 replies, forwards;	/* its output is published in this way */

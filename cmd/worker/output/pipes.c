@@ -143,6 +143,19 @@ pipe_drained(struct command_pipe *s)
 }
 
 void
+pipe_flush(struct command_pipe *s)
+{
+	uint64_t end;
+	int n = 0;
+
+	if (s->fd == -1 || ioctl(s->fd, FIONREAD, &n) == -1)
+		return;
+	end = s->received + (uint64_t)n;
+	while (s->received < end && take(s))
+		continue;
+}
+
+void
 pipe_release(struct command_pipe *s)
 {
 	s->wanted = false;

@@ -39,6 +39,8 @@ void	pipes_free(struct pipes *);
 struct command_pipe *pipe_open(struct pipes *, struct output *to, const char *tag, int *fd);
 /* Its command has ended: passes on what is there without waiting; true: all that the command itself wrote. */
 bool	pipe_drained(struct command_pipe *);
+/* Passes on all that the pipe holds now, even if our output is full. */
+void	pipe_flush(struct command_pipe *s);
 void	pipe_close(struct command_pipe *);		/* reads no more: who still writes gets SIGPIPE */
 void	pipe_release(struct command_pipe *);	/* its task has gone */
 

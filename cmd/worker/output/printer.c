@@ -17,8 +17,9 @@ struct printout {
 	struct printouts	*list;		/* the printer's list that has it; NULL: it is finished */
 	struct printer		*printer;
 	void			*owner;
-	struct command_pipe	*pipe;		/* its source, or NULL for a file */
-	const struct stdout_file	*file;
+	struct command_pipe	*pipe;		/* its source is one of these two; a handler's job has neither */
+	const struct stdout_file *file;
+	uint64_t		 end;		/* for a handler's job: the size of the output when it ended */
 	struct lines		 lines;		/* adds the tags to the file */
 	int64_t			 offset;	/* how much of the file has been added to the output */
 	uint64_t		 cookie;	/* marks its end in the output; 0: it has not all been added */
@@ -31,9 +32,12 @@ printer_open(struct printer *p, const struct printer_config *config)
 	*p = (struct printer){ .config = *config };
 	TAILQ_INIT(&p->running);
 	TAILQ_INIT(&p->ended);
-	if (config->mode != PRINT_NOTHING)
+	if (config->mode != PRINT_NOTHING) {
 		output_open(&p->out, STDOUT_FILENO, false, 1);
+		output_keep_lines(&p->out);
+	}
 	output_open(&p->err, STDERR_FILENO, false, 1);
+	output_keep_lines(&p->err);
 }
 
 void
@@ -114,15 +118,31 @@ printer_add_file(struct printer *p, void *owner, const char *tag, const struct s
 	return job;
 }
 
+struct printout *
+printer_add_request(struct printer *p, void *owner)
+{
+	return printout_new(p, owner);
+}
+
+static bool
+is_request(const struct printout *job)
+{
+	return job->printer->config.mode == PRINT_HANDLERS;
+}
+
 int64_t
 printer_job_size(const struct printout *job)
 {
+	if (is_request(job))
+		return -1;
 	return job->pipe != NULL ? (int64_t)job->pipe->received : stdout_files_size(job->file);
 }
 
 static bool
 is_written(const struct printout *job)
 {
+	if (is_request(job))
+		return job->printer->out.written >= job->end;
 	return job->cookie != 0 && job->printer->out.settled >= job->cookie;
 }
 
@@ -131,7 +151,7 @@ printer_has_lost(const struct printout *job)
 {
 	if (job->cut_off)
 		return true;
-	return job->printer->out.error != 0 && printer_job_size(job) > 0 && !is_written(job);
+	return job->printer->out.error != 0 && printer_job_size(job) != 0 && !is_written(job);
 }
 
 static void
@@ -190,6 +210,7 @@ printer_job_ended(struct printout *job)
 {
 	bool has_unread = false;
 
+	job->end = job->printer->out.added;
 	if (job->pipe != NULL) {
 		drain_pipe(job);
 		has_unread = job->cookie == 0;
@@ -218,12 +239,13 @@ static void
 check_error(struct printer *p)
 {
 	struct shutdown *shutdown = p->config.shutdown;
+	const struct reader *reader = &p->out.reader;
 	int error = p->out.error;
 
 	if (error == 0 || p->failed || shutdown->stage >= STAGE_RELEASING)
 		return;
 	p->failed = true;
-	if (error == EPIPE && !reader_report_loss(&p->out.reader) && reader_pending(&p->out.reader))
+	if (error == EPIPE && reader->tracked && !reader_report_loss(reader) && reader_pending(reader))
 		tool_warn("the reader left output unread; its messages go back to their queue");
 	if (error == EPIPE && loop_sigpipe_was_default())
 		shutdown_request(shutdown, SHUTDOWN_BROKEN_PIPE, 0);
@@ -258,7 +280,8 @@ printer_run(struct printer *p)
 	if (p->config.mode == PRINT_JOBS)
 		add_printouts(p);
 	output_io(&p->out, 0);
-	if (p->config.mode != PRINT_HANDLERS)
+	/* Handlers that print nothing do not need a reader. */
+	if (p->config.mode != PRINT_HANDLERS || p->out.written < p->out.added)
 		check_error(p);
 }
 
@@ -278,6 +301,8 @@ printer_next_finished(struct printer *p)
 bool
 printer_is_blocked(const struct printer *p)
 {
+	if (p->config.mode == PRINT_HANDLERS && p->out.error == 0 && output_full(&p->out))
+		return true;
 	return p->err.error == 0 && output_full(&p->err);
 }
 

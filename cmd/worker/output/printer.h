@@ -6,6 +6,9 @@
  * file, in one piece once that is complete.  It must be written, and read if standard output is a pipe, before its
  * message is settled.  If standard output cannot be written, the printouts are lost, and the worker stops.
  *
+ * Resident handlers share their pipes among jobs.  The printout of such a job is all that the output has been given
+ * when the job ends, and it only has to be written.
+ *
  * Nobody waits for standard error, and what cannot be written there is dropped.
  */
 #ifndef WORKER_PRINTER_H
@@ -20,7 +23,7 @@
 enum printer_mode {
 	PRINT_NOTHING,	/* the worker leaves its standard output to the commands */
 	PRINT_CHAT,	/* the status lines of a worker without a command */
-	PRINT_HANDLERS,	/* what resident handlers write, whose reader may exit; see relay.h */
+	PRINT_HANDLERS,	/* what resident handlers write; see also relay.h */
 	PRINT_JOBS	/* printouts */
 };
 
@@ -54,15 +57,16 @@ void	printer_chat(struct printer *printer, const char *line);	/* does nothing wi
 struct printout *printer_add_pipe(struct printer *printer, void *owner, const char *tag, int *writer);
 struct printout *printer_add_file(struct printer *printer, void *owner, const char *tag,
 	    const struct stdout_file *file);
+struct printout *printer_add_request(struct printer *printer, void *owner);	/* for PRINT_HANDLERS */
 /* Call when a job has ended.  Returns true if its owner must wait for printer_next_finished(). */
 bool	printer_job_ended(struct printout *printout);
 bool	printer_has_lost(const struct printout *printout);	/* it can never be written whole */
-int64_t	printer_job_size(const struct printout *printout);		/* the job's bytes so far, without tags */
+int64_t	printer_job_size(const struct printout *printout);	/* its bytes so far, without tags; -1: unknown */
 void	printer_remove(struct printout *printout);		/* accepts NULL */
 
 void	printer_run(struct printer *printer);			/* call in each loop iteration */
 void	*printer_next_finished(struct printer *printer);	/* the owner of a written or lost printout, or NULL */
-bool	printer_is_blocked(const struct printer *printer);	/* standard error takes no more for now */
+bool	printer_is_blocked(const struct printer *printer);	/* errors or handlers' lines have no room for now */
 bool	printer_has_pending(const struct printer *printer);	/* the errors of ended commands are not all written */
 
 /*

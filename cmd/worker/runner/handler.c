@@ -166,7 +166,17 @@ complain(struct handler *h, const char *complaint)
 	handler_terminate(h, REASON_PROTOCOL, SIGTERM, h->pool->runner.config.kill_after_ms);
 }
 
-/* Reads and handles answers.  Returns false if nothing more can be read now. */
+static void
+flush_output(struct handler *h)
+{
+	if (h->output != NULL)
+		pipe_flush(h->output);
+}
+
+/*
+ * Reads and handles answers.  Returns false if nothing more can be read now.  What the handler has printed before them
+ * is added to the worker's output first, so that their jobs can wait until it is written.
+ */
 static bool
 read_answers(struct handler *h)
 {
@@ -175,6 +185,7 @@ read_answers(struct handler *h)
 
 	if (h->state == HANDLER_DOWN || h->state == HANDLER_TERMINATING || !duplex_read(&h->duplex))
 		return false;
+	flush_output(h);
 	if (!dialog_receive(h, complaint, sizeof complaint))
 		complain(h, complaint);
 	else if (recycle > 0 && h->answered >= recycle)
@@ -326,8 +337,7 @@ handler_exited(struct handler *h, int wait_status)
 		continue;
 	if (h->current != NULL || h->state != HANDLER_CLOSING)
 		job_kill(h->pid, SIGKILL);	/* kills the rest of the handler's process group */
-	if (h->output != NULL)
-		(void)pipe_drained(h->output);
+	flush_output(h);
 	(void)pipe_drained(h->errors);
 	output_io(h->pool->runner.config.errors, 0);
 	consumed = duplex_consumed(&h->duplex);
