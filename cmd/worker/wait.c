@@ -19,6 +19,8 @@
 #include "worker/until.h"
 #include "worker/wait.h"
 
+enum { LATE_LINES_MS = 1000 };
+
 /*
  * True if waiting messages fill over half of the spare prefetch, so that new deliveries need not wake the worker.
  * Waking for each delivery would cost a sixth of the throughput with short commands.
@@ -146,7 +148,7 @@ wait_for_relay(struct worker *w, struct relay *relay)
 			return;
 }
 
-void
+static void
 wait_for_handlers(struct worker *w)
 {
 	bool exited = wait_for_exits(w);
@@ -158,4 +160,26 @@ wait_for_handlers(struct worker *w)
 	if (exited)
 		wait_for_relay(w, &relay);
 	relay_end(&relay);
+}
+
+/* A process such as the `ts' of `exec > >(ts)' may write after its job has ended.  A daemon never closes its pipe. */
+static void
+wait_for_tagged_lines(struct worker *w)
+{
+	struct printer *printer = &w->outputs.printer;
+	int64_t now = rmq_now(), end = loop_earlier(now + LATE_LINES_MS, output_limit(w, now));
+
+	while (printer_may_get_more(printer) && rmq_now() < end)
+		if (!wait_at_end(w, end))
+			break;
+	printer_close_pipes(printer);
+}
+
+void
+wait_after_jobs(struct worker *w)
+{
+	if (w->outputs.config.tags)
+		wait_for_tagged_lines(w);
+	else
+		wait_for_handlers(w);
 }

@@ -209,3 +209,27 @@ before; if it does that, run it as bash -o pipefail -c './job | cat'"
 		run -0 stage -- sh -c 'cat; ./linger 2>&- &'
 	[ "$output, $(bodies)" = ', a' ]
 }
+
+# bats test_tags=timing
+@test "--tag prints what the last job's filters write after its exit" {
+	work-publish -q "$queue" --message-id m1 a
+	run -0 --separate-stderr worker -q "$queue" -c 1 -W 60 --tag -- bash -c '
+		late() { text=$(cat); ./reaped $$; sleep 0.2; echo "$text"; }
+		exec > >(late) 2> >(exec >&2; late); echo out; echo err >&2'
+	[ "$output, $stderr" = $'m1\tout, m1\terr' ]
+}
+
+# bats test_tags=timing
+@test "with --tag, a job's daemon delays the end by a second, causes no warning, and keeps its unfinished line" {
+	work-publish -q "$queue" --message-id m1 a
+	spawn w worker -q "$queue" -c 1 -W 60 --tag -- sh -c '(./reaped $$; sleep 0.2; printf ready; ./linger) &'
+	strictly expect_status 0 w 5
+	[ "$(<w.out), $(<w.err)" = $'m1\tready, ' ]
+}
+
+# bats test_tags=timing
+@test "a signal during the wait for the last lines of --tag does not change the status" {
+	put a
+	spawn w worker -q "$queue" -c 1 -W 60 --tag -- sh -c '(./reaped $$; sleep 0.5; kill -INT $PPID; ./linger) &'
+	expect_status 0 w
+}

@@ -228,6 +228,8 @@ void
 pipes_close_all(struct pipes *pipes, const struct output *to)
 {
 	for (struct command_pipe *s = pipes->first; s != NULL; s = s->next)
-		if (s->lines.to == to)
+		if (s->lines.to == to) {
+			lines_finish(&s->lines);
 			pipe_close(s);
+		}
 }

@@ -312,6 +312,27 @@ printer_has_pending(const struct printer *p)
 	return p->err.error == 0 && (output_pending(&p->err) || pipes_pending(&p->pipes));
 }
 
+static bool
+may_get_more(const struct printer *p, const struct output *out)
+{
+	return out->error == 0 && (out->written < out->added || pipes_any_open(&p->pipes, out));
+}
+
+bool
+printer_may_get_more(const struct printer *p)
+{
+	return may_get_more(p, &p->out) || may_get_more(p, &p->err);
+}
+
+void
+printer_close_pipes(struct printer *p)
+{
+	pipes_close_all(&p->pipes, &p->out);
+	pipes_close_all(&p->pipes, &p->err);
+	output_io(&p->out, 0);
+	output_io(&p->err, 0);
+}
+
 /* Once the last job's output is written, it no longer matters whether the reader exits. */
 static bool
 watches_output(const struct printer *p)

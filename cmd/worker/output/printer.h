@@ -68,6 +68,8 @@ void	printer_run(struct printer *printer);			/* call in each loop iteration */
 void	*printer_next_finished(struct printer *printer);	/* the owner of a written or lost printout, or NULL */
 bool	printer_is_blocked(const struct printer *printer);	/* errors or handlers' lines have no room for now */
 bool	printer_has_pending(const struct printer *printer);	/* the errors of ended commands are not all written */
+bool	printer_may_get_more(const struct printer *printer);	/* some pipe is open, or its bytes are not written */
+void	printer_close_pipes(struct printer *printer);		/* writes their unfinished lines, if there is room */
 
 /*
  * Returns the descriptors to poll, and their number in `nfds'; the first `before' of them are left to the caller.
