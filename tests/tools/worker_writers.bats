@@ -201,13 +201,36 @@ before; if it does that, run it as bash -o pipefail -c './job | cat'"
 	[ "$output" = '' ]
 }
 
+without_leases() { # COMMAND...
+	[ -e no_leases.so ] || "${CC:-cc}" -D_GNU_SOURCE -shared -fPIC -o no_leases.so "$tests/preload/no_leases.c" -ldl
+	ASAN_OPTIONS=${ASAN_OPTIONS:-}:verify_asan_link_order=0 LD_PRELOAD=$PWD/no_leases.so "$@"
+}
+
 @test "on a file system without leases, the output is read at the command's exit" {
-	"${CC:-cc}" -D_GNU_SOURCE -shared -fPIC -o no_leases.so "$tests/preload/no_leases.c" -ldl
 	put a
 	declare_queue "$next"
-	ASAN_OPTIONS=${ASAN_OPTIONS:-}:verify_asan_link_order=0 LD_PRELOAD=$PWD/no_leases.so \
-		run -0 stage -- sh -c 'cat; ./linger 2>&- &'
+	run -0 without_leases stage -- sh -c 'cat; ./linger 2>&- &'
 	[ "$output, $(bodies)" = ', a' ]
+}
+
+@test "without leases, a job that leaves its output to a background process causes one warning" {
+	local words="forwarding nothing, although a background process may still write its output; the worker cannot \
+wait for that without file leases in '$PWD', so run the job's commands as '{ ...; } | tee log'"
+	declare_queue "$next"
+	put a b
+	TMPDIR=$PWD run -0 without_leases stage -- bash -c 'exec > >(exec 2>&-; ./linger; tee -a log); cat'
+	[[ $output == "worker: warning: message '"*"': $words" ]]
+	[ "${#lines[@]} $(depth "$next")" = '1 0' ]
+	put a b
+	run -0 without_leases stage -- bash -c '{ cat; echo; } | tee -a log'
+	[ "$output, $(bodies)" = ', a b' ]
+}
+
+@test "without leases, a filter that forwards nothing causes no warning" {
+	declare_queue "$next"
+	put a b
+	run -0 without_leases stage -- sh -c 'cat | sed /a/d'
+	[ "$output, $(bodies)" = ', b' ]
 }
 
 # bats test_tags=timing

@@ -388,6 +388,12 @@ job_describe(int status, char *text, size_t size)
 		snprintf(text, size, "exit status %d", WEXITSTATUS(status));
 }
 
+bool
+job_group_exists(pid_t pid)
+{
+	return kill(-pid, 0) == 0 || errno == EPERM;
+}
+
 void
 job_kill(pid_t pid, int sig)
 {

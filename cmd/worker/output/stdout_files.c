@@ -147,6 +147,12 @@ stdout_files_deadline(const struct stdout_files *files)
 }
 
 bool
+stdout_files_shows_writers(const struct stdout_file *f)
+{
+	return f->temp.takes_leases;
+}
+
+bool
 stdout_files_gave_up(const struct stdout_file *f)
 {
 	return f->wait == WAIT_GIVEN_UP;

@@ -41,6 +41,7 @@ int64_t	stdout_files_deadline(const struct stdout_files *files);	/* -1: none */
  * stdout_files_next_ready() returns its owner.  A failed job's output is not forwarded, so it is not awaited either.
  */
 bool	stdout_files_await_writers(struct stdout_file *file, bool succeeded, int64_t now);
+bool	stdout_files_shows_writers(const struct stdout_file *file);	/* false: it is never awaited */
 /* If the wait was given up, the output is what was there at the exit.  The second returns the bytes beyond that. */
 bool	stdout_files_gave_up(const struct stdout_file *file);
 int64_t	stdout_files_dropped(const struct stdout_file *file);
