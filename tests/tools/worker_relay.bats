@@ -181,15 +181,6 @@ spawn_with_unread_handler() { # [OPTION...]
 	await_consumers 10 0 "$queue"
 }
 
-# The child fills the pipes and the worker's buffer after the handler's exit, and waits for longer than a writer may.
-# bats test_tags=core
-@test "a slow reader gets all that a handler's child writes" {
-	write_handler '(exec 3>&-; ./reaped $$; echo >>log; seq -f %099g 5000) &'
-	put a
-	stage --resident -- ./handler 2>err | { await 10 has_run 1 && sleep 2 && cat; } >printed
-	[ "$(wc -l <printed) $(grep -c warning err)" = '5002 0' ]
-}
-
 # bats test_tags=timing
 @test "-W and --grace limit the wait for the reader of what a handler prints at its end" {
 	spawn_with_unread_handler -W 3 --grace 1

@@ -35,15 +35,15 @@ bool
 relay_continues(struct relay *r, int64_t now)
 {
 	struct output *out = &r->printer->out;
+	bool was_blocked = r->blocked;
 
 	output_io(out, 0);
 	if (out->error != 0)
 		return false;
-	if (r->blocked)
-		restart(r, now);
-	r->blocked = output_full(out);
-	if (r->blocked)
+	if ((r->blocked = output_full(out)))
 		return true;
+	if (was_blocked)
+		restart(r, now);
 	if (has_writer(r) && !writers_keep_waiting(&r->writers, (int64_t)out->added, now))
 		give_up(r);
 	return has_writer(r) || output_pending(out);
