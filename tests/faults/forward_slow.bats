@@ -87,6 +87,53 @@ finish() {
 	[ "$(receive -q "$q.next" --until-empty -F '%{header:n}\n' | xargs)" = '1 2' ]
 }
 
+@test "an equal job that fails is not taken for one that another consumer got after the timeout" {
+	publish_pika '' "$q" task
+	spawn stage worker -q "$q" --exit-map 3=nack-requeue --delivery-limit 20 --forward "$q.next" -- sh -c '
+		echo run >>runs; until [ -e go ]; do sleep 0.02; done; [ "$(wc -l <runs)" -ne 2 ] || exit 3; cat'
+	await_timeout
+	[ "$(receive -q "$q" -c 1 -W 60)" = task ]
+	be_patient
+	publish_pika '' "$q" task
+	touch go
+	await_depth 10 2 "$q.next"
+	finish
+	[ "$(wc -l <runs)" = 3 ]
+}
+
+# The stage is paused, so it gets the equal job only as a redelivery, and later than twice the timeout.
+@test "a job that another consumer got after the timeout is forgotten after a while" {
+	publish_pika '' "$q" task
+	SECONDS=0
+	start_stage
+	await_timeout
+	local took=$((SECONDS + 1))
+	[ "$(receive -q "$q" -c 1 -W 60)" = task ]
+	be_patient
+	kill -USR1 "$stage_pid"
+	touch go
+	await_depth 10 1 "$q.next"
+	publish_pika '' "$q" task
+	receive -q "$q" --peek -c 1
+	sleep $((2 * took + 1))
+	kill -USR1 "$stage_pid"
+	finish
+	[ "$(xargs <runs), $(depth "$q.next")" = 'task task, 2' ]
+}
+
+@test "two workers end a job without an id that always outlasts the consumer timeout" {
+	publish_pika '' "$q" task
+	for name in stage peer; do
+		spawn $name worker -q "$q" --attempts 1 --forward "$q.next" -- sh -c 'echo run >>runs
+			taken() { grep -c "broker requeued the" "$0.err"; }
+			n=$(taken); until [ "$(taken)" -gt "$n" ]; do sleep 0.05; done; cat' $name
+	done
+	await 10 holds 1 "$q.next"
+	finish
+	[ "$(wc -l <runs)" -le 2 ]
+	await_depth 10 "$(wc -l <runs)" "$q.next"
+}
+
 @test "a job without an id runs again after a lost connection, even if the consumer timeout came first" {
 	publish_pika '' "$q" task
 	start_stage

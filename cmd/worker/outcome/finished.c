@@ -70,8 +70,9 @@ finished_content(const struct task *t, const struct rmq_delivery *d, const struc
 	return t->has_id || is_request ? policy_content(d, p) : 0;
 }
 
+/* A peer may hold the redelivery for as long as this worker did.  The broker checks only periodically, hence twice. */
 void
-finished_add(struct finished *f, const struct task *t, bool succeeded)
+finished_add(struct finished *f, const struct task *t, bool succeeded, int64_t now)
 {
 	if (t->content == 0 || (f->memory == NULL && (f->memory = calloc(f->places, sizeof *f->memory)) == NULL))
 		return;
@@ -79,24 +80,41 @@ finished_add(struct finished *f, const struct task *t, bool succeeded)
 	f->memory[f->next].content = t->content;
 	f->memory[f->next].succeeded = succeeded;
 	f->memory[f->next].anonymous = is_anonymous(t);
+	f->memory[f->next].expires_at = now + 2 * t->timed_out_after_ms;
 	f->memory[f->next].queue = t->queue;
 	memcpy(f->memory[f->next].id, t->label, sizeof t->label);
 	f->next = (f->next + 1) % f->places;
 }
 
+static bool
+is_equal(const struct finished_place *place, const struct task *t)
+{
+	return place->content == t->content && place->queue == t->queue && strcmp(place->id, t->label) == 0;
+}
+
+static void
+forget(struct finished *f, struct finished_place *place)
+{
+	place->content = 0;
+	f->count--;
+}
+
 bool
 finished_take(struct finished *f, const struct task *t, bool *succeeded)
 {
-	if (f->count == 0 || t->content == 0)
+	if (t->content == 0)
 		return false;
-	for (size_t i = 0; i < f->places; i++)
-		if (f->memory[i].content == t->content && f->memory[i].queue == t->queue &&
-		    strcmp(f->memory[i].id, t->label) == 0) {
-			*succeeded = f->memory[i].succeeded;
-			f->memory[i].content = 0;
-			f->count--;
+	for (size_t i = 0; f->count > 0 && i < f->places; i++) {
+		struct finished_place *place = &f->memory[i];
+
+		if (!is_equal(place, t))
+			continue;
+		forget(f, place);
+		if (!place->anonymous || t->since <= place->expires_at) {
+			*succeeded = place->succeeded;
 			return true;
 		}
+	}
 	return false;
 }
 
@@ -109,8 +127,30 @@ finished_forget_anonymous(struct finished *f, struct schedule *s)
 		if (is_anonymous(t))
 			t->content = 0;
 	for (size_t i = 0; f->count > 0 && i < f->places; i++)
-		if (f->memory[i].content != 0 && f->memory[i].anonymous) {
-			f->memory[i].content = 0;
-			f->count--;
-		}
+		if (f->memory[i].content != 0 && f->memory[i].anonymous)
+			forget(f, &f->memory[i]);
+}
+
+void
+finished_note_timeout(struct schedule *s, int64_t now)
+{
+	struct task *t;
+
+	SCHEDULE_FOREACH(t, s)
+		if (t->owned)
+			t->timed_out_after_ms = now - t->since;
+}
+
+void
+finished_forget_equal(struct finished *f, struct schedule *s, const struct task *t)
+{
+	struct task *other = NULL;
+
+	if (!is_anonymous(t) || t->content == 0)
+		return;
+	while ((other = schedule_find_disowned(s, t, other)) != NULL)
+		other->content = 0;
+	for (size_t i = 0; f->count > 0 && i < f->places; i++)
+		if (is_equal(&f->memory[i], t))
+			forget(f, &f->memory[i]);
 }

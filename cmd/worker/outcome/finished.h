@@ -9,8 +9,11 @@
  * forgotten when it has come, or when as many others have been added as there are places.
  *
  * A job that forwards and has no id is known by its content alone, or one that always outlasts the consumer timeout
- * would be forwarded without end.  That holds only for what this timeout took back, as those messages are sure to come
- * again.  After a lost connection, an equal job could come in the place of one whose ack did arrive.
+ * would be forwarded without end.  That holds only for what this timeout took back, as those messages are sure to be
+ * delivered again.  After a lost connection, an equal job could come in the place of one whose ack did arrive.
+ *
+ * Another worker may get that redelivery, and a later equal job must then not be taken for it.  Such a job is therefore
+ * forgotten when an equal one is delivered for the first time, or when a peer could have held it until its own timeout.
  */
 #ifndef FINISHED_H
 #define FINISHED_H
@@ -26,6 +29,7 @@ struct finished {
 		uint64_t	 content;	/* 0: nothing is here */
 		bool		 succeeded;	/* its command; else a copy of it is where failed messages go */
 		bool		 anonymous;	/* a job that forwards, and has no id */
+		int64_t		 expires_at;	/* an anonymous job matches no later delivery */
 		const struct worker_queue *queue;
 		char		 id[TASK_LABEL];
 	} *memory;			/* NULL: nothing was added yet */
@@ -34,7 +38,8 @@ struct finished {
 	size_t	 count;
 };
 
-void	finished_add(struct finished *, const struct task *, bool succeeded);	/* unless its content is 0 */
+/* Does nothing if the task's content is 0. */
+void	finished_add(struct finished *f, const struct task *t, bool succeeded, int64_t now);
 bool	finished_take(struct finished *, const struct task *, bool *succeeded);	/* it was there, and is there no more */
 
 /* Returns the value for t->content, which a redelivery repeats; 0 if the message must not be recognised. */
@@ -42,5 +47,9 @@ uint64_t finished_content(const struct task *t, const struct rmq_delivery *d, co
 	    bool is_request);
 /* Forgets the forwarding jobs without an id, running or finished.  Call it at each loss but a consumer timeout. */
 void	finished_forget_anonymous(struct finished *f, struct schedule *s);
+/* Call at a consumer timeout instead, while the tasks still have their tags. */
+void	finished_note_timeout(struct schedule *s, int64_t now);
+/* Call for a message that is not redelivered.  Forgets the equal jobs without an id that a timeout has taken back. */
+void	finished_forget_equal(struct finished *f, struct schedule *s, const struct task *t);
 
 #endif

@@ -19,8 +19,8 @@ it_is_known_once_and_how_it_ended(void **state)
 
 	(void)state;
 	assert_false(finished_take(&f, &good, &succeeded));
-	finished_add(&f, &good, true);
-	finished_add(&f, &bad, false);
+	finished_add(&f, &good, true, 0);
+	finished_add(&f, &bad, false, 0);
 	assert_true(finished_take(&f, &bad, &succeeded));
 	assert_false(succeeded);
 	assert_true(finished_take(&f, &good, &succeeded));
@@ -38,7 +38,7 @@ the_oldest_makes_room(void **state)
 
 	(void)state;
 	for (t.content = 1; t.content <= 3; t.content++)
-		finished_add(&f, &t, true);
+		finished_add(&f, &t, true, 0);
 	t.content = 1;
 	assert_false(finished_take(&f, &t, &succeeded));
 	t.content = 3;
@@ -54,9 +54,29 @@ without_an_id_nothing_is_known(void **state)
 	bool succeeded;
 
 	(void)state;
-	finished_add(&f, &t, true);
+	finished_add(&f, &t, true, 0);
 	assert_false(finished_take(&f, &t, &succeeded));
 	assert_null(f.memory);
+}
+
+static void
+a_job_without_an_id_is_known_for_twice_its_time_until_the_timeout(void **state)
+{
+	struct finished f = { .places = 2 };
+	struct task t = { .content = 1, .forwards = true, .timed_out_after_ms = 1000 };
+	bool succeeded;
+
+	(void)state;
+	finished_add(&f, &t, true, 5000);
+	t.since = 7000;
+	assert_true(finished_take(&f, &t, &succeeded));
+	finished_add(&f, &t, true, 5000);
+	t.since = 7001;
+	assert_false(finished_take(&f, &t, &succeeded));
+	t.has_id = true;
+	finished_add(&f, &t, true, 5000);
+	assert_true(finished_take(&f, &t, &succeeded));
+	free(f.memory);
 }
 
 int
@@ -66,6 +86,7 @@ main(void)
 		cmocka_unit_test(it_is_known_once_and_how_it_ended),
 		cmocka_unit_test(the_oldest_makes_room),
 		cmocka_unit_test(without_an_id_nothing_is_known),
+		cmocka_unit_test(a_job_without_an_id_is_known_for_twice_its_time_until_the_timeout),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
