@@ -47,6 +47,20 @@ requeued jobs from its delivery limit$counts, and they can return for ever; let 
 	if can_delay; then [ ! -s w.err ]; else warned_of_route; fi
 }
 
+@test "a job that comes back while it runs is not requeued beyond a delivery limit of 1" {
+	queue declare "$queue" --queue-type quorum --delivery-limit 1
+	work-publish -q "$queue" --message-id m1 job
+	spawn_proxy
+	spawn w worker --url "$through$past$vhost" -q "$queue" -P 2 --attempts 3 --exit-map 4=reject-requeue \
+		sh -c '[ "$(cat)" = job ] || exec touch go
+			echo >>log; until [ -e go ]; do sleep 0.02; done; [ "$(wc -l <log)" -gt 1 ] || exit 4'
+	await 10 has_run 1
+	kill "$proxy_pid"
+	await_log 'reconnected after' w.err
+	put after
+	await 10 has_run 2
+}
+
 @test "a worker that is restarted after each job loses none to a delivery limit" {
 	declare_limited
 	for _ in {1..8}; do worker -q "$queue" --exit-map strict --max-jobs 1 -W 60 sh -c 'echo >>log; exit 4'; done
