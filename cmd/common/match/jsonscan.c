@@ -9,6 +9,7 @@
 
 #include "match/jsonscan.h"
 #include "match/memory.h"
+#include "tool/compression.h"
 #include "tool/encoding.h"
 
 struct cursor {
@@ -188,7 +189,7 @@ jsonscan_explain(struct rmq_bytes text)
 
 	if (encoding_problem(c.at, text.len) != NULL)
 		return is_utf32(c.at, text.len) ? " (it is UTF-32)" : " (it is UTF-16)";
-	if (text.len >= 2 && memcmp(c.at, "\x1f\x8b", 2) == 0)
+	if (compression_has_gzip_magic(c.at, text.len))
 		return " (it is compressed with gzip)";
 	c.at += encoding_bom_length(c.at, text.len);
 	skip_space(&c);
