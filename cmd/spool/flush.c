@@ -38,7 +38,7 @@ send_all(struct flush *f)
 	size_t i;
 
 	f->loaded = 0;
-	shelf_list(&f->shelf, f->dir, STORE_NEW);
+	shelf_list_in_order(&f->shelf, f->dir);
 	f->items = calloc(f->shelf.count + 1, sizeof *f->items);
 	if (f->items == NULL)
 		tool_fail(EX_OSERR, "cannot read the messages: out of memory");

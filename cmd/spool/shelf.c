@@ -17,7 +17,7 @@
 #include "tool/tool.h"
 #include "tool/trust.h"
 
-enum { PIECE = 64 * 1024 };
+enum { PIECE = 64 * 1024, MAX_LISTINGS = 4 };
 
 /* Whether the directory has files, but no part of a spool.  An empty volume is a spool that no sender has used yet. */
 static bool
@@ -71,6 +71,29 @@ shelf_list(struct shelf *s, const char *dir, const char *which)
 		free(files[i]);
 	}
 	free(files);
+}
+
+/*
+ * A listing is no snapshot: it can miss a file that is added meanwhile, and have a later one.  But a sender finishes
+ * one file before it names the next, so a second listing has no gap up to the first one's last name.  Files can still
+ * appear before that name through spool retry, or without end if the clock was set back, so repetitions are limited.
+ */
+void
+shelf_list_in_order(struct shelf *s, const char *dir)
+{
+	char last[NAME_MAX + 1];
+	size_t known = 0;
+
+	shelf_list(s, dir, STORE_NEW);
+	if (s->count > 0)
+		strlcpy(last, s->names[s->count - 1], sizeof last);
+	for (int listings = 1; s->count > known && listings < MAX_LISTINGS; listings++) {
+		known = s->count;
+		shelf_free(s);
+		shelf_list(s, dir, STORE_NEW);
+		while (s->count > 0 && strcoll(s->names[s->count - 1], last) > 0)
+			free(s->names[--s->count]);
+	}
 }
 
 void

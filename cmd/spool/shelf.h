@@ -19,6 +19,8 @@ struct shelf {
 /* Warns and returns false for a directory of other files.  Exits with 66 if the spool cannot be opened. */
 bool	shelf_open(const char *dir);
 void	shelf_list(struct shelf *, const char *dir, const char *which);		/* exits likewise */
+/* Lists new/ without a gap in any sender's messages.  The newest may be left for the next call. */
+void	shelf_list_in_order(struct shelf *s, const char *dir);
 void	shelf_free(struct shelf *);
 int64_t	shelf_age(const char *dir, const char *which, const char *name);	/* seconds; 0: it is gone */
 /* Puts the whole file in the place of what the buffer had.  false: errno tells why. */
