@@ -14,6 +14,9 @@
  */
 enum { MAX_RECOUNTS = 2 };
 
+/* Without --retry-time, the wait would end after a minute even with a longer -W. */
+#define WAIT_ADVICE "; to wait for its server to start, use --keep-trying --retry-time=forever -W SECS"
+
 /* The queue is down, or it is missing and --keep-trying waits for it. */
 static bool
 must_await_queue(const struct rpc_target *t, const struct rmq_event *e)
@@ -50,11 +53,15 @@ on_count(struct rpc_target *t, struct rmq *mq, const struct rmq_event *e, struct
 		return true;
 	}
 	if (e->code == REPLY_NOT_FOUND)
-		return rmq_fail(why, RMQ_NO_DESTINATION, 0, "%.*s", RMQ_TEXT(e->text));
+		return rmq_fail(why, RMQ_NO_DESTINATION, 0, "%.*s%s", RMQ_TEXT(e->text),
+		    t->what->needs_server ? "" : WAIT_ADVICE);
 	if (unserved && t->what->needs_server)
 		return rmq_fail(why, RMQ_UNAVAILABLE, 0, "it has no consumers; start the server first");
 	if (unserved)
 		tool_warn("warning: %s has no consumers yet; waiting for a server", t->what->name);
+	if (e->code == REPLY_ACCESS_REFUSED && t->what->needs_server)
+		tool_warn("warning: --require-server has no effect, as the user may not count the consumers of %s%s",
+		    t->what->name, RMQ_FIND_DENIED);
 	if (e->count == RMQ_COUNT_EXACT)
 		t->backlog = e->messages;
 	t->found = true;

@@ -230,6 +230,24 @@ for line in sys.stdin:
 	run -0 rpc-call -q "$q" --require-server request
 }
 
+# bats test_tags=slow
+@test "--require-server warns only a user who may not count the consumers" {
+	need_control ctl vhosts
+	serve 'cat'
+	add_guest rmq-test-caller '.*' '.*' '.*'
+	run -0 rpc-call -u "${guest_url:?}" -q "$q" --require-server request
+	[ "$output" = request ]
+	permit rmq-test-caller '^amq\.gen' '^amq\.default$' '^amq\.gen'
+	run -0 rpc-call -u "$guest_url" -q "$q" request
+	[ "$output" = request ]
+	local expected=request
+	# Whether a user needs a permission to find a queue depends on the broker's version.
+	queue stat -u "$guest_url" "$q" || expected="rpc-call: warning: --require-server has no effect, as the user may not count the consumers of queue '$q' (read permission is enough to find it, except on RabbitMQ 4.2.6 and 4.3.0)"$'\n'request
+	run -0 rpc-call -u "$guest_url" -q "$q" --require-server request
+	delete_guest rmq-test-caller
+	[ "$output" = "$expected" ]
+}
+
 @test "a server that comes in time is in time" {
 	declare_queue "$q"
 	spawn c rpc-call -q "$q" request
