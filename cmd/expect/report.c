@@ -102,9 +102,11 @@ static void
 report_deaf(struct watch *w)
 {
 	const struct rmq_error *error = rmq_error(w->mq);
+	bool lacks_exchange = w->what->queue == NULL && error->code == REPLY_NOT_FOUND;
 
 	if (!w->link.was_up)
-		result_fail(&w->result, status_of(error->status), "%s", error->text);
+		result_fail(&w->result, status_of(error->status), "%s%s", error->text, lacks_exchange ?
+		    "; declare it beforehand, with the tested program's settings: rmq exchange declare NAME TYPE" : "");
 	else
 		result_fail(&w->result, EX_TEMPFAIL, "the test is incomplete, as messages may have been missed: %s",
 		    rmq_failed(w->mq) ? error->text : w->link.lost);
