@@ -11,19 +11,19 @@ static int64_t started_at;
 
 struct limit_options limit_options = { .count = -1, .timeout = -1, .idle_timeout = -1 };
 
-#define LIMITS(until_empty_is_common) \
+#define LIMITS(timeout_help, until_empty_is_common) \
 	{ .help = "End" }, \
 	{ 'c', "count", "N", opt_number, &limit_options.count, "stop after N messages", \
 	    .min = 1, .max = INT64_MAX, .common = true }, \
 	{ 'n', NULL, "N", opt_number, &limit_options.count, .ours = "-c", .min = 1, .max = INT64_MAX }, \
-	{ 'W', "timeout", "SECS", opt_seconds, &limit_options.timeout, "stop after this time", .common = true }, \
+	{ 'W', "timeout", "SECS", opt_seconds, &limit_options.timeout, timeout_help, .common = true }, \
 	{ 0, "idle-timeout", "SECS", opt_seconds, &limit_options.idle_timeout, \
 	    "stop after having nothing to do for this time" }, \
 	{ 0, "until-empty", NULL, opt_flag, &limit_options.until_empty, \
 	    "stop when the queue is empty", .common = (until_empty_is_common) }
 
-const struct opt opt_limit[] = { LIMITS(true), { 0 } };
-const struct opt opt_work_limit[] = { LIMITS(false), { 0 } };
+const struct opt opt_limit[] = { LIMITS("stop after this time", true), { 0 } };
+const struct opt opt_work_limit[] = { LIMITS("stop the worker after this time", false), { 0 } };
 
 static const char *
 set_until_done(const struct opt *o, char *arg)

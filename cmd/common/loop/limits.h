@@ -10,7 +10,7 @@
 
 /* -c, --timeout, --idle-timeout, --until-empty */
 extern const struct opt opt_limit[];
-extern const struct opt opt_work_limit[];	/* the same, but --help leaves out --until-empty */
+extern const struct opt opt_work_limit[];	/* the same for the worker, whose --help leaves out --until-empty */
 /* --until-done of the receivers and move, which implies --until-empty; it continues the group before it. */
 extern const struct opt opt_until_done[];
 
