@@ -37,19 +37,21 @@ static bool has_operands;
 static const struct opt options[] = {
 	{ .help = "Destination" },
 	{ 0, "type", "TYPE", opt_choice, &type, "exchange type (default: the program name's, or fanout)",
-	    .choices = types, .common = true },
+	    .choices = types },
 	{ 'e', "exchange", "NAME", name_set, &exchange,
-	    "exchange (default: logs, or TYPE_logs)", .common = true },
+	    "exchange (default: logs, or TYPE_logs)" },
 	{ 'r', "routing-key", "KEY", name_set, &key, .often_text = true },
 	{ 0 }
 };
 
 static const struct tool tool = {
 	.name = "emit-log",
-	.about = "publish log lines to an exchange",
+	.about = "publish log lines to an exchange; for outages, see rmq help logging",
 	.operands = "[KEY | NAME=VALUE ... --] [WORD ... | -]",
 	.groups = { options, opt_route, opt_logger, opt_input, opt_key, opt_log_delivery, opt_message,
 	    opt_publish, opt_declare_exchange, opt_connect },
+	.brief_names = (const char *const[]){ "type", "exchange", "durable", "severity", "lines", "file", "follow",
+	    "spool", "url", NULL },
 	.examples = { "@ 'disk full'", "@ --type=topic -l -f app.log app.info" },
 	.aliases = {
 		{ "emit-log-direct", { "--type=direct" }, "[SEVERITY [WORD ... | -]]",
@@ -181,7 +183,7 @@ option_for(const char *word)
 int
 main(int argc, char *argv[])
 {
-	struct target target = { 0 };
+	struct target target = { .records = TARGET_LOG };
 	bool named;
 	int taken;
 

@@ -27,9 +27,9 @@ static bool restore;
 
 static const struct opt options[] = {
 	{ .help = "Destination" },
-	{ 'q', "queue", "NAME", name_set, &queue, "queue to send to (default: hello)", .common = true },
-	{ 'e', "exchange", "NAME", name_set, &exchange, "exchange to send to instead", .common = true },
-	{ 'r', "routing-key", "KEY", name_set, &routing_key, "routing key", .common = true },
+	{ 'q', "queue", "NAME", name_set, &queue, "queue to send to (default: hello)" },
+	{ 'e', "exchange", "NAME", name_set, &exchange, "exchange to send to instead" },
+	{ 'r', "routing-key", "KEY", name_set, &routing_key, "routing key" },
 	{ 0, "restore", NULL, opt_flag, &restore, "with -J: send each message only to the queue it was taken from" },
 	{ 0 }
 };
@@ -40,6 +40,8 @@ static const struct tool tool = {
 	.operands = "[WORD ... | -]",
 	.groups = { options, opt_due, opt_route, opt_input, opt_key, opt_delivery, opt_message, opt_publish,
 	    opt_declare, opt_connect },
+	.brief_names = (const char *const[]){ "queue", "exchange", "routing-key", "delay", "lines", "json", "file",
+	    "content-type", "header", "url", NULL },
 	.examples = { "@ -q orders 'order 17'", "@ -q orders -l -f orders.txt",
 	    "@ -e topic_logs --routing-key-from .level -f app.json" },
 };
@@ -130,5 +132,6 @@ main(int argc, char *argv[])
 		find_queue(&target);
 	}
 	target.restore = restore;
+	target.records = input_options.json ? TARGET_MESSAGES : TARGET_LINES;
 	return tool_end(publish(&target, "Hello World!", argc, argv));
 }

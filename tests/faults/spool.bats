@@ -78,7 +78,7 @@ flush_until_done() { # USECS
 	"$broker" ctl set_vm_memory_high_watermark 0.00001 >/dev/null
 	await 10 is_alarmed
 	run -0 send --spool kept -r spool_full x
-	[[ $output == "send: saved the message in spool 'kept': cannot "*", the broker has blocked publishing: low on memory" ]]
+	[[ $output == "send: saved the message in spool 'kept': cannot "*", the broker has blocked publishing: low on memory; it stays "* ]]
 	echo y >body
 	run -0 timeout 30 send --spool of_file -e amq.fanout -f body
 	[[ $output == "send: saved the message in spool 'of_file': cannot "*" within 3 s, the broker has blocked publishing"* ]]

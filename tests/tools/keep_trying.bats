@@ -287,13 +287,13 @@ spawn_sender() { # COMMAND...
 @test "the errors that it would have avoided name it" {
 	run -64 receive --wait=forever
 	[[ $output == *'--wait=forever: use --keep-trying'* ]]
-	for words in 'receive --wait' 'queue wait --ready' 'echo | send -l'; do
+	for words in 'receive --wait' 'queue wait --ready' 'echo | work-publish -l'; do
 		run -77 sh -c "$words -u $url"
 		[[ $output == *"$advice" ]]
 	done
 	run -67 sh -c "echo one | send -l -e amq.direct -r $queue"
-	[[ ${lines[0]} == *"$advice" ]]
-	run -69 sh -c 'echo one | send -l -u amqp://127.0.0.1:1 --connect-timeout 0.1'
+	[[ ${lines[0]} == *"$advice, but "* ]]
+	run -69 sh -c 'echo one | work-publish -l -u amqp://127.0.0.1:1 --connect-timeout 0.1'
 	[[ $output == *'; --keep-trying without a time limit waits until that is resolved' ]]
 	run -77 receive -u "$url"
 	[[ $output != *keep-trying* ]]

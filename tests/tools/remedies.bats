@@ -228,6 +228,8 @@ follow_table() {
 		tty printf 'a\r\nb\nc\r\n' | {=>\1 |} send -q {$q=>QUEUE} -l :: keeps the CR; (.*') :: QUEUE: a,b,c
 		printf '\377\376h\0i\0' | {=>\1 |} send -q QUEUE -l :: with '(iconv .*)' :: QUEUE: hi
 		seq 2 | send -q QUEUE -l {--spool saved=>\1} :: use (--keep-trying) instead :: QUEUE: 1,2
+		seq 2 {| send -q QUEUE -l --spool saved=>>>FILE && send -q QUEUE \1 --follow=once} :: to a file and use (.* STATE) :: QUEUE: 1,2
+		{seq 2 | emit_log -l --spool saved=>\1 >page && grep -qi svlogd page && echo opened} :: '(rmq help .*)' shows :: opened
 
 		given seq 2 >a.log && seq 3 4 >b.log
 		send -q QUEUE -l --follow=once -f a.log {b.log=>&& send -q QUEUE -l --follow=once -f b.log} :: a sender for each log :: QUEUE: 1,2,3,4
@@ -350,8 +352,38 @@ follow_table() {
 	END
 }
 
-@test "remedies for a message that the spool has set aside" {
+@test "remedies for a log line that no queue takes" {
 	follow_table <<-'END'
+		given make_exchange topic && seq 2 >log
+		{=>\1 &&} emit_log_topic -e $x -l -f log --follow=once --checkpoint state "it's a.b" :: bind it with: (.*) :: QUEUE: 1,2
+		{=>\1 &&} emit_log_topic -e $x -l -f log --checkpoint state --require-route -p error :: bind it with: (.*) :: QUEUE: 1,2
+
+		given make_exchange fanout && echo '{"routing_key":"k","payload":"hi"}' >log
+		{=>\1 &&} emit_log -e $x -J -f log --follow=once --checkpoint state :: bind it with: (.*) :: QUEUE: hi
+
+		given make_exchange headers && seq 2 >log
+		{=>\1 &&} emit_log_headers -e $x -l -f log --follow=once --checkpoint state a=b :: bind it with: (.*) :: QUEUE: 1,2
+
+		# The first run has sent the line with the key "error" too, as the message says.
+		given bound topic error && printf '%s\n' info:1 error:2 >log
+		emit_log_topic -e $x -K : -f log --follow=once --checkpoint state {=>\1} :: takes; (.*) drops such lines; .* repeats up to 1 message :: QUEUE: 2,2
+		emit_log_topic -e $x -K : -f log --follow=once --checkpoint state {=>\1 || cat FILE} :: to keep them in a file instead, use (.* FILE) :: info:1 QUEUE: 2,2
+	END
+}
+
+@test "remedies for a call or a test that comes too early" {
+	follow_table <<-'END'
+		{rpc-call -q $q hi=>rpc-call -q $q \1 60 hi 2>err & await_log 'still trying' err && rpc-server -q $q -c 1 cat && wait $!} :: to wait for its server to start, use (.*) SECS :: hi
+		{=>\1 $x topic --transient &&} expect -e $x --body hi -- emit_log_topic -e $x a.b hi {=>&& echo passed} :: declare it beforehand, with the tested program's settings: (.*) NAME TYPE :: passed
+	END
+}
+
+@test "remedies for a message that the spool has saved or set aside" {
+	follow_table <<-'END'
+		given send --spool "it's kept" --port 1 --connect-timeout 0.1 -q QUEUE 1
+		{send --spool "it's kept" -q QUEUE 2=>cd / && \1} :: it stays there until you run: (.*) :: QUEUE: 1,2
+		{send -u $AMQP_URL --spool "it's kept" -q QUEUE 2=>url=$AMQP_URL; AMQP_URL=amqp://127.0.0.1:1 \1 -u $url} :: until you run, with the same connection options: (.*) :: QUEUE: 1,2
+
 		given send --spool kept --port 1 --connect-timeout 0.1 -e amq.direct -r $q --require-route hi
 		{spool flush=>queue bind QUEUE amq.direct $q && \1 kept && \2} kept :: then use (.*) and (.*) :: QUEUE: hi
 	END

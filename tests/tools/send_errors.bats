@@ -36,7 +36,7 @@ refuse_port=amqp://127.0.0.1:1
 
 @test "unroutable lines: 67, how many, and where to go on" {
 	run -67 send -q gone --declare=none -l < <(printf 'a\nb\nc\n')
-	[ "${lines[0]}" = "send: cannot deliver to queue 'gone': there is no such queue, or its node is down (NO_ROUTE), 3 of 3 messages were unroutable, the first is line 1 of standard input; --keep-trying waits until that is resolved" ]
+	[ "${lines[0]}" = "send: cannot deliver to queue 'gone': there is no such queue, or its node is down (NO_ROUTE), 3 of 3 messages were unroutable, the first is line 1 of standard input; --keep-trying waits until that is resolved, but the pipe's writer then waits too; 'rmq help logging' shows other ways" ]
 	[ "${lines[1]}" = "send: confirmed=0 returned=3 nacked=0 in-doubt=0 unsent=0 next-input-offset=0" ]
 }
 
@@ -75,7 +75,7 @@ refuse_port=amqp://127.0.0.1:1
 	run -0 send -q paced -l --rate 0.1 -W 3 <<<one
 	run -0 send -q paced -l --rate 0.1 -W 3 -f <(printf two)
 	run -69 send -q paced -l --rate 0.1 -W 2 <<<$'three\nfour'
-	[[ ${lines[0]} == "send: cannot deliver to queue 'paced': not finished within 2 s" ]]
+	[[ ${lines[0]} == "send: cannot deliver to queue 'paced': not finished within 2 s"* ]]
 	[ "$(receive -q paced --until-empty)" = $'one\ntwo\nthree' ]
 }
 

@@ -50,7 +50,7 @@ waiting() { find kept/new -type f | wc -l; }
 	[ "$(waiting)" -eq 0 ]
 	keep send --spool kept -q "$q" 2
 	run -0 send --spool kept -q "$q" 3
-	[ "$output" = "send: saved the message in spool 'kept': it must not overtake earlier messages in the spool" ]
+	[ "$output" = "send: saved the message in spool 'kept': it must not overtake earlier messages in the spool; it stays there until you run: rmq spool flush $(pwd -P)/kept" ]
 	echo 4 | send --spool kept -q "$q" -
 	[ "$(depth "$q")" = 1 ]
 	spool flush kept
@@ -85,7 +85,7 @@ waiting() { find kept/new -type f | wc -l; }
 @test "a message that the broker does not confirm waits too, and what it does not take" {
 	spawn_proxy --silence 60.80
 	run -0 send --spool kept -u "$through$vhost" -q "$q" x
-	[ "$output" = "send: saved the message in spool 'kept': cannot confirm delivery to queue '$q': not confirmed within 3 s" ]
+	[[ $output == "send: saved the message in spool 'kept': cannot confirm delivery to queue '$q': not confirmed within 3 s; it stays "* ]]
 	rm -r kept
 	queue declare --max-length 1 --overflow reject-publish "$q-full"
 	await 60 eval '! send --retry-time 0 -q "$q-full" x 2>/dev/null && [ "$(depth "$q-full")" -gt 0 ]'
@@ -126,7 +126,7 @@ waiting() { find kept/new -type f | wc -l; }
 
 @test "what would fail later too is no matter for a spool" {
 	run -64 send --spool kept -l </dev/null
-	[ "$output" = "send: --spool needs a single message, given as operands, as - for standard input or as -f FILE; for lines, use --keep-trying instead, or append them to a file and use -l --follow -f FILE --checkpoint STATE (see send --help)" ]
+	[ "$output" = "send: --spool needs a single message, given as operands, as - for standard input or as -f FILE; for lines, use --keep-trying instead, or append them to a file and use -l --follow -f FILE --checkpoint STATE; 'rmq help logging' shows other ways (see send --help)" ]
 	run -65 send --spool kept --max-message 2 -q "$q" long
 	run -67 send --spool kept --connect-timeout 60 -r "$q-nobody" x
 	[[ $output == "send: cannot deliver to queue '$q-nobody': there is no such queue"* ]]

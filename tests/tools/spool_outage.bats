@@ -28,7 +28,7 @@ start() { # INPUT ARGUMENT...
 	start /dev/null word
 	kill -TERM "$sender_pid"
 	expect_status 0 sender
-	[ "$(cat sender.err)" = "send: saved the message in spool 'kept': interrupted before a broker took it" ]
+	[[ $(cat sender.err) == "send: saved the message in spool 'kept': interrupted before a broker took it; it stays "* ]]
 	[ "$(saved)" = word ] # behind this message, the next sender would not wait for the signal
 	printf %s "$(seq 100000)" >input
 	start input -
@@ -71,7 +71,7 @@ token() { printf '#!/bin/sh\necho >>runs\n%s\n' "$1" >token && chmod +x token; }
 @test "status 75 of the password command is an outage, and behind waiting messages the command is not run" {
 	token 'exit 75'
 	run -0 send -q "$q" --spool kept --password-command ./token - < <(printf first)
-	[[ $output == "send: saved the message in spool 'kept': cannot get a password from './token': "*75 ]]
+	[[ $output == "send: saved the message in spool 'kept': cannot get a password from './token': "*'75; it stays '* ]]
 	run -0 send -q "$q" --spool kept --password-command ./token second
 	run -0 send -q "$q" --spool kept --password-command ./token - < <(printf third)
 	[ "$(wc -l <runs)" = 1 ]
@@ -133,6 +133,6 @@ flush_during_pipe() { # PASSWORD-COMMAND
 @test "the time limit of the password command is an outage" {
 	token 'exec sleep 600'
 	run -0 send -q "$q" --spool kept --password-command ./token word
-	[[ $output == *'it did not end within 60 s' ]]
+	[[ $output == *'it did not end within 60 s; it stays '* ]]
 	[ "$(saved)" = word ]
 }

@@ -350,12 +350,26 @@ first_limit(void)
 	return urls.uris[0].connection_timeout > 0 ? urls.uris[0].connection_timeout : 0;
 }
 
+/* This function and the next describe the command line only until use_context() adds the options of a context. */
+static bool
+options_choose_broker(void)
+{
+	return given.count > 0 || context != NULL || overrides.server != NULL || overrides.port != 0 ||
+	    overrides.vhost != NULL;
+}
+
+static bool
+options_choose_credentials(void)
+{
+	return overrides.username != NULL || password_from.source != PASSWORD_OF_URL || overrides.sasl != SASL_UNSET ||
+	    overrides.tls_ca != NULL || overrides.tls_cert != NULL || overrides.tls_key != NULL || overrides.insecure;
+}
+
 /* No option or variable names a broker, so it is the default context's or the built-in one. */
 static bool
 uses_default(void)
 {
-	return given.count == 0 && context == NULL && urls_context() == NULL && urls_variable() == NULL &&
-	    overrides.server == NULL && overrides.port == 0 && overrides.vhost == NULL;
+	return !options_choose_broker() && urls_context() == NULL && urls_variable() == NULL;
 }
 
 static bool
@@ -397,6 +411,7 @@ connect_config(const char *program)
 	bool is_default = uses_default();
 	char *password;
 
+	state.needs_options = options_choose_broker() || options_choose_credentials();
 	inherit_drop_defaults();
 	use_context();
 	find_management_url();

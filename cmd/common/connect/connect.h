@@ -28,6 +28,7 @@ struct connect_state {
 	const struct urls	*urls;		/* with the current password */
 	const struct overrides	*overrides;
 	bool			 is_variable;	/* the environment's URL, and no option changed its address or login */
+	bool			 needs_options;	/* another command needs the same options to connect alike */
 	char			*other_user;	/* whose complete login --username replaced, or NULL */
 };
 

@@ -31,7 +31,7 @@ const struct opt opt_input[] = {
 	{ 'f', "file", "FILE", opt_string, &input_options.file,
 	    "read FILE instead of standard input", .common = true },
 	{ 0, "follow", "[HOW]", opt_choice, &input_options.follow,
-	    "follow --file as it grows and is rotated; with 'once', stop at its end", .choices = follow_words,
+	    "follow --file through rotations; 'once' stops at its end", .choices = follow_words,
 	    .value = INPUT_FOLLOW_FOREVER },
 	{ 0, "max-message", "SIZE", opt_bytes, &input_options.max_message,
 	    "refuse larger messages (default: 128MiB)", .max = INT64_C(1) << 40 },

@@ -16,12 +16,14 @@
 #include "publish/report.h"
 #include "publish/sender.h"
 #include "publish/verdict.h"
+#include "tool/cmdline.h"
 #include "tool/escape.h"
 #include "tool/plural.h"
 #include "tool/tool.h"
 
 #define SKIP_ADVICE "to set such records aside, use --on-error=skip --reject-file FILE"
-#define REST_ADVICE "; the rest of the input was not sent; " SKIP_ADVICE
+#define REST_UNSENT "; the rest of the input was not sent"
+#define REST_ADVICE REST_UNSENT "; " SKIP_ADVICE
 
 static bool
 has_read_all(const struct sender *s)
@@ -87,6 +89,22 @@ count_sent(const struct sender *s)
 	return s->ledger.counts.accepted - s->ledger.counts.held;
 }
 
+/* A checkpoint does not pass a record that has failed, and a follower reads it again. */
+static bool
+blocks_later_runs(const struct sender *s, const struct totals *t)
+{
+	if (s->plan.skip || t->refused + t->unroutable == 0)
+		return false;
+	return s->plan.follow || s->checkpoint.state.path != NULL;
+}
+
+/* Whether later runs of an emitter are blocked only by lines that no queue takes. */
+static bool
+has_unroutable_log(const struct sender *s, const struct totals *t)
+{
+	return s->plan.target.records == TARGET_LOG && t->refused == 0 && blocks_later_runs(s, t);
+}
+
 static void
 explain_skipped(const struct sender *s, const struct totals *t, struct send_error *e)
 {
@@ -107,10 +125,12 @@ explain_returned(const struct sender *s, const struct totals *t, struct send_err
 		sender_append(e, ", %ju of %ju messages were unroutable, the first is %s", (uintmax_t)t->returned,
 		    count_sent(s), c->first_returned);
 	if (has_unsent_rest(s))
-		sender_append(e, REST_ADVICE);
+		sender_append(e, has_unroutable_log(s, t) ? REST_UNSENT : REST_ADVICE);
 	sender_append(e, "%s", s->plan.route_advice);
 	if (has_unsent_rest(s) || *s->plan.route_advice != '\0')
 		explain_new_run(s, t, e);
+	if (*s->plan.route_advice != '\0')
+		sender_append(e, "%s", s->plan.logging_advice);
 }
 
 static void
@@ -126,6 +146,8 @@ explain_nacked(const struct sender *s, const struct totals *t, struct send_error
 		sender_append(e, REST_ADVICE);
 	if (has_unsent_rest(s) || window_may_help(s))
 		explain_new_run(s, t, e);
+	if (has_unsent_rest(s))
+		sender_append(e, "%s", s->plan.logging_advice);
 }
 
 static void
@@ -137,6 +159,8 @@ explain_cause(const struct sender *s, const struct totals *t, enum send_cause ca
 		sender_append(e, "%s", rmq_error(s->mq)->text);
 		if (s->plan.single && e->status == EX_TEMPFAIL)
 			sender_append(e, "; the message may have been delivered");
+		if (e->status != EX_CONFIG)	/* which no other way would avoid */
+			sender_append(e, "%s", s->plan.logging_advice);
 		break;
 	case CAUSE_CHECKPOINT:
 		sender_append(e, "%s", checkpoint_error);
@@ -158,13 +182,34 @@ explain_cause(const struct sender *s, const struct totals *t, enum send_cause ca
 	}
 }
 
-/* A checkpoint does not pass a record that has failed, and a follower reads it again. */
-static bool
-blocks_later_runs(const struct sender *s, const struct totals *t)
+/* Where each line has its own key, the queues may be meant to take only some of them. */
+static void
+advise_on_unroutable_log(const struct target *target, struct send_error *e)
 {
-	if (s->plan.skip || t->refused + t->unroutable == 0)
-		return false;
-	return s->plan.follow || s->checkpoint.state.path != NULL;
+	const char *key = target->routing_key;
+
+	sender_append(e, "no run gets past a line that no queue takes; ");
+	if (key == NULL && strcmp(target->declare_exchange.type, "fanout") != 0) {
+		sender_append(e, "--require-route=no drops such lines; to keep them in a file instead, use "
+		    "--on-error=skip --reject-file FILE");
+		return;
+	}
+	sender_append(e, "declare a queue, and bind it with: rmq queue bind QUEUE %s", cmdline_word(target->exchange));
+	if (key != NULL && *key != '\0')
+		sender_append(e, " %s", cmdline_word(key));
+}
+
+static void
+explain_blocked_runs(const struct sender *s, const struct totals *t)
+{
+	struct send_error advice = { 0 };
+
+	if (has_unroutable_log(s, t))
+		advise_on_unroutable_log(&s->plan.target, &advice);
+	else
+		sender_append(&advice, "no run gets past a record that keeps failing; " SKIP_ADVICE);
+	explain_new_run(s, t, &advice);
+	tool_warn("%s", advice.text);
 }
 
 /* Prints the error, unless sender_fail() has done so, or it will be a part of the line about the spool. */
@@ -177,12 +222,8 @@ explain(const struct sender *s, const struct totals *t, const struct send_verdic
 	explain_cause(s, t, v->cause, checkpoint_error, &e);
 	if (v->cause != CAUSE_NONE && !e.printed && !v->spool)
 		tool_warn("%s", e.text);
-	if (blocks_later_runs(s, t)) {
-		struct send_error advice = { .text = "no run gets past a record that keeps failing; " SKIP_ADVICE };
-
-		explain_new_run(s, t, &advice);
-		tool_warn("%s", advice.text);
-	}
+	if (blocks_later_runs(s, t))
+		explain_blocked_runs(s, t);
 	return e;
 }
 

@@ -2,14 +2,18 @@
 /* --spool: a message that no broker takes now waits on the disk.  See spool/store/store.h. */
 
 #include <errno.h>
+#include <limits.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "connect/connect.h"
 #include "connect/renewal.h"
 #include "loop/loop.h"
 #include "loop/status.h"
 #include "publish/sender.h"
 #include "spool/store/entry.h"
 #include "spool/store/store.h"
+#include "tool/cmdline.h"
 #include "tool/tool.h"
 
 void
@@ -85,6 +89,17 @@ keep_if_offline(struct sender *s)
 	shutdown_enter(&s->shutdown, SEND_ABANDONED);
 }
 
+/* The reader of this line may be in another directory, and a spool stores no URL. */
+static void
+report_saved(const char *dir, const char *why)
+{
+	char absolute[PATH_MAX];
+
+	tool_warn("saved the message in spool '%s': %s; it stays there until you run%s: rmq spool flush %s", dir, why,
+	    connect_state()->needs_options ? ", with the same connection options" : "",
+	    cmdline_word(realpath(dir, absolute) != NULL ? absolute : dir));
+}
+
 bool
 keep_message(const struct sender *s, const char *why)
 {
@@ -96,7 +111,7 @@ keep_message(const struct sender *s, const char *why)
 	errno = ENOMEM;
 	saved = entry_write(&s->message, &place, &text) && store_put(s->plan.spool, text.data);
 	if (saved)
-		tool_warn("saved the message in spool '%s': %s", s->plan.spool, why);
+		report_saved(s->plan.spool, why);
 	else
 		tool_warn("cannot keep the message in spool '%s': %s; %s", s->plan.spool, strerror(errno), why);
 	rmq_buffer_free(&text);

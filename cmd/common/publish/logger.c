@@ -28,12 +28,12 @@ static int		 headers_for = UNASKED;
 const struct opt opt_logger[] = {
 	{ .help = "As logger(1)" },
 	{ 'p', "severity", "SEVERITY", set_priority, &priority,
-	    "severity, such as error or kern.critical; also sets the routing key", .common = true },
+	    "severity, such as error or kern.critical; also sets the routing key" },
 	{ 't', "tag", "TAG", set_tag, &tag, "name of the program that logs; sets --app-id" },
 	{ 'i', NULL, NULL, set_own_id, &id, "add this process's ID as the header procid" },
 	{ 0, "id", "ID", opt_string, &id, "add ID as the header procid, such as $$" },
 	{ 0, "prio-prefix", NULL, opt_flag, &by_prefix,
-	    "read each line's severity from a syslog prefix such as <13>", .common = true },
+	    "read each line's severity from a syslog prefix such as <13>" },
 	{ 0 }
 };
 

@@ -19,7 +19,7 @@ const struct opt opt_publish[] = {
 	{ 0, "eager", NULL, opt_flag, &publish_options.eager,
 	    "for a single message, skip round trips: use settings remembered from the last connection" },
 	{ 0, "spool", "DIR", opt_string, &publish_options.spool,
-	    "for a single message: if no broker takes it within 3 s, keep it in DIR for spool(1) to send" },
+	    "save a single message in DIR for 'spool flush' if no broker takes it within 3 s" },
 	{ 0, "window", "N", opt_number, &publish_options.window,
 	    "limit on unconfirmed messages (default: automatic)",
 	    .min = 1, .max = 1000000 },

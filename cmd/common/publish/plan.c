@@ -9,6 +9,23 @@
 
 enum { SPOOL_LIMIT_MS = 3000, FOLLOW_WINDOW_BYTES = 3 << 20 };
 
+#define LOGGING_ADVICE "; 'rmq help logging' shows other ways"
+#define UNLIMITED_ADVICE "; --keep-trying without a time limit waits until that is resolved"
+#define WRITER_WAITS ", but the pipe's writer then waits too"
+#define SPOOL_CONFLICT "--spool needs a single message, given as operands, as - for standard input or as -f FILE; " \
+	"for lines, "
+#define FOLLOW_ADVICE "append them to a file and use -l --follow -f FILE --checkpoint STATE"
+
+static const char *
+spool_conflict(const struct plan_facts *f)
+{
+	if (f->target.records == TARGET_MESSAGES)
+		return SPOOL_CONFLICT "use --keep-trying instead, or " FOLLOW_ADVICE;
+	if (f->piped_records)
+		return SPOOL_CONFLICT FOLLOW_ADVICE ", or use --keep-trying instead" WRITER_WAITS LOGGING_ADVICE;
+	return SPOOL_CONFLICT "use --keep-trying instead, or " FOLLOW_ADVICE LOGGING_ADVICE;
+}
+
 const char *
 plan_conflict(const struct plan_facts *f)
 {
@@ -23,9 +40,7 @@ plan_conflict(const struct plan_facts *f)
 	if (o->spool != NULL && f->exclusive)
 		return "--exclusive cannot be combined with --spool: the queue is deleted at exit";
 	if (o->spool != NULL && !f->one_shot)
-		return "--spool needs a single message, given as operands, as - for standard input or as -f FILE; "
-		    "for lines, use --keep-trying instead, or append them to a file and use "
-		    "-l --follow -f FILE --checkpoint STATE";
+		return spool_conflict(f);
 	if (f->delayed && (f->target.exchange == NULL || f->target.routing_key == NULL))
 		return "--delay and --at need one destination: --queue, or --exchange and --routing-key";
 	if (f->delayed && f->exclusive)
@@ -41,6 +56,23 @@ plan_keep_trying(const struct plan_facts *f)
 	return f->input.lines ? KEEP_TRYING_FOREVER : KEEP_TRYING_LIMITED;
 }
 
+/* Nobody can restart the reader of a pipe without loss, so its errors name --keep-trying. */
+static void
+set_pipe_advice(struct send_plan *p, const struct plan_facts *f)
+{
+	struct rmq_config *c = &p->config;
+	bool has_limit = c->first_limit > 0 || c->retry_limit > 0 || f->options.time_limit > 0;
+
+	if (f->target.records == TARGET_MESSAGES) {
+		c->advice.refused = CAUSES_ADVICE;
+		c->advice.gave_up = has_limit ? UNLIMITED_ADVICE : CAUSES_ADVICE;
+		return;
+	}
+	c->advice.refused = CAUSES_ADVICE WRITER_WAITS;
+	c->advice.gave_up = has_limit ? UNLIMITED_ADVICE WRITER_WAITS : CAUSES_ADVICE WRITER_WAITS;
+	p->logging_advice = LOGGING_ADVICE;
+}
+
 static void
 set_limits(struct send_plan *p, const struct plan_facts *f)
 {
@@ -48,12 +80,6 @@ set_limits(struct send_plan *p, const struct plan_facts *f)
 	struct rmq_config *c = &p->config;
 
 	p->limit_ms = f->options.time_limit > 0 ? f->options.time_limit : -1;
-	/* Nobody can restart the reader of a pipe without loss, so its errors name --keep-trying. */
-	if (f->piped_records) {
-		c->advice.refused = CAUSES_ADVICE;
-		c->advice.gave_up = c->first_limit <= 0 && c->retry_limit <= 0 && p->limit_ms < 0 ?
-		    CAUSES_ADVICE : "; --keep-trying without a time limit waits until that is resolved";
-	}
 	/* A followed file is the buffer, so little is kept in memory, and only the user's time limits apply. */
 	if (p->follow)
 		c->window_bytes = FOLLOW_WINDOW_BYTES;
@@ -83,7 +109,7 @@ set_route(struct send_plan *p, const struct plan_facts *f)
 		p->retry = t->route == ROUTE_YES ? RMQ_RETRY_UNROUTABLE : RMQ_RETRY_DENIED;
 	else if (one_exchange)
 		p->retry = RMQ_RETRY_EXCHANGE;
-	p->route_advice = one_key && !p->skip && p->config.advice.refused != NULL ? CAUSES_ADVICE : "";
+	p->route_advice = one_key && !p->skip && p->config.advice.refused != NULL ? p->config.advice.refused : "";
 	p->config.own_exchanges = t->exchange == NULL && !t->restore;
 }
 
@@ -94,6 +120,7 @@ plan_decide(const struct plan_facts *f, const struct rmq_config *config)
 		.config = *config,
 		.target = f->target,
 		.spool = f->options.spool,
+		.logging_advice = "",
 		.single = f->one_shot,
 		.follow = f->input.follow != INPUT_FOLLOW_NO,
 		.skip = f->options.on_error == ON_ERROR_SKIP,
@@ -109,6 +136,8 @@ plan_decide(const struct plan_facts *f, const struct rmq_config *config)
 	p.config.window_messages = (size_t)f->options.window;
 	p.config.buffers_input = f->piped_records || p.follow;	/* a writer could block, or a log be truncated */
 	p.config.max_message = (size_t)f->input.max_message;	/* a returned message is as large as a sent one */
+	if (f->piped_records)
+		set_pipe_advice(&p, f);
 	set_limits(&p, f);
 	set_route(&p, f);
 	return p;

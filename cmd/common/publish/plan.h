@@ -27,6 +27,7 @@ struct send_plan {
 	int64_t		 limit_ms;	/* for a single message, or for each step of progress; -1: none */
 	const char	*spool;		/* the directory for a message that no broker takes, or NULL */
 	const char	*route_advice;	/* appended to the error about an unroutable message */
+	const char	*logging_advice;	/* appended to an error with which the sender gives up on the broker */
 	bool		 single;	/* one message, from operands or "-" */
 	bool		 default_limit;	/* limit_ms runs from the last progress of that message's upload */
 	bool		 follow, eager;

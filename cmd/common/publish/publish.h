@@ -18,10 +18,18 @@
 /* false: it can never be sent.  What it sets in the message stays until the next one. */
 typedef bool sender_prepare(struct rmq_message *, struct rmq_error *);
 
+/* What the records are, which decides the advice in errors. */
+enum target_records {
+	TARGET_MESSAGES,	/* tasks or envelopes */
+	TARGET_LINES,		/* of send, which may be a log */
+	TARGET_LOG		/* of an emitter, whose exchange need not route every line */
+};
+
 struct target {
 	const char	*exchange, *routing_key;	/* NULL: what each message says */
 	const char	*name;		/* for messages: "queue 'hello'" */
 	enum route	 route;		/* what it means that no queue gets a message */
+	enum target_records records;
 	bool		 show_key;	/* in chat: 'key':'body' */
 	bool		 show_name;	/* it is the default, and the first word may have been meant as its name */
 	sender_prepare	*prepare;	/* what is done to each message before it is sent, or NULL */

@@ -203,10 +203,11 @@ give_up(struct sender *s, const char *why, int64_t ms)
 	bool nacked = doubt && s->link.up && !blocked && c->nacked_at != 0 && rmq_now() - c->nacked_at <= CALM;
 	bool cut = !nacked && (!s->link.up || s->plan.single) && s->link.lost[0] != '\0';
 	bool advises = s->plan.default_limit && s->shutdown.signal == 0;
+	const char *logging_advice = s->shutdown.signal == 0 ? s->plan.logging_advice : "";
 	const struct rmq_error *cause = rmq_retry_cause(s->mq);
 
 	if (cause->status != RMQ_OK && !rmq_is_outage(cause->status) && !blocked && s->shutdown.signal == 0) {
-		sender_fail(s, status_of(cause->status), "%s", cause->text);
+		sender_fail(s, status_of(cause->status), "%s%s", cause->text, logging_advice);
 		return;
 	}
 	sender_fail(s, doubt ? EX_TEMPFAIL : EX_UNAVAILABLE, "cannot %s to %s: %s %g s%s%s%s%s",
@@ -214,7 +215,7 @@ give_up(struct sender *s, const char *why, int64_t ms)
 	    blocked ? ", the broker has blocked publishing: " : cut ? ", " : "",
 	    blocked ? s->link.blocked : cut ? s->link.lost : "",
 	    nacked ? ", the broker rejects it: a queue is full, or its node is down" : "",
-	    advises ? "; -W sets the time limit" : "");
+	    advises ? "; -W sets the time limit" : logging_advice);
 }
 
 static void

@@ -97,7 +97,10 @@ help_brief(const struct self *self)
 	print_usage(self);
 	if (self->tool->groups[0] != NULL)
 		printf("\n");
-	opt_brief(self->tool->brief != NULL ? self->tool->brief : self->groups, stdout);
+	if (self->tool->brief_names != NULL)
+		opt_help_named(self->groups, self->tool->brief_names, stdout);
+	else
+		opt_brief(self->tool->brief != NULL ? self->tool->brief : self->groups, stdout);
 	print_examples(self);
 	printf("\n--help=all lists all options; %s%s%s tells the rest\n", through_rmq ? "rmq help " : "man ",
 	    through_rmq ? "" : installed_prefix(self->tool->name), self->tool->name);

@@ -70,7 +70,7 @@ struct opt {	/* NOLINT(clang-analyzer-optin.performance.Padding): the order is t
 	bool		 often_text;	/* so among the operands, it gets no warning about a misplaced option */
 	bool		 hint_if_late;	/* among a command's arguments, it gets that warning only on a terminal */
 	bool		 refuses_options;	/* "--" or an option can be its value only after "=" */
-	bool		 common;	/* --help shows it, not only --help=all */
+	bool		 common;	/* --help shows it too, unless the program has brief_names */
 	const char	*ours;	/* its name now; without .set the option is refused, and this says what to do */
 };
 
@@ -155,6 +155,7 @@ void	opt_move_operand_first(const struct opt *group, int argc, char *argv[]);
 /* The same table for people, all of it or what most use, for mdoc(7) and for shells. */
 void	opt_help(const struct opt *const *groups, FILE *);
 void	opt_brief(const struct opt *const *groups, FILE *);
+void	opt_help_named(const struct opt *const *groups, const char *const *names, FILE *out);	/* which must exist */
 void	opt_mdoc(const struct opt *const *groups, FILE *);
 void	opt_complete(const struct opt *const *groups, FILE *);
 

@@ -122,6 +122,13 @@ brief_option(const struct opt *o, FILE *out)
 }
 
 void
+opt_help_named(const struct opt *const *groups, const char *const *names, FILE *out)
+{
+	for (; *names != NULL; names++)
+		help_option(opt_find(groups, *names, strlen(*names)), out);
+}
+
+void
 opt_help(const struct opt *const *groups, FILE *out)
 {
 	each(groups, help_heading, help_option, out);

@@ -72,6 +72,7 @@ struct tool {
 	const char		*operands;	/* for the usage line */
 	const struct opt	*groups[TOOL_GROUPS];	/* ended by NULL; --help and --version are added */
 	const struct opt *const	*brief;			/* the first group that is in --help too; NULL: all are */
+	const char *const	*brief_names;		/* if set, --help shows these options; ended by NULL */
 	struct alias		 aliases[9];
 	const char		*examples[TOOL_EXAMPLES + 1];	/* ended by NULL; "@" is the program's name */
 	bool			 runs_operands;	/* they are a command, which has options of its own */
