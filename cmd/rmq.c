@@ -51,7 +51,7 @@ ping(int argc, char *argv[])
 	static const struct opt time_options[] = { ORDER_TIME_OPTIONS("time limit (default: 10)") };
 	static char called[] = "rmq ping";
 	static struct tool tool = {
-		.name = "queue", .subcommand = "wait", .about = "wait until the broker answers", .name_operands = true,
+		.name = "queue", .subcommand = "wait", .about = CATALOG_PING, .name_operands = true,
 		.groups = { queue_wait_options, time_options, opt_connect }, .brief = tool.groups + 1,
 	};
 

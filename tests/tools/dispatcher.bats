@@ -25,16 +25,15 @@ install_copy() {
 # bats test_tags=core
 @test "rmq lists the programs by task" {
 	rmq >list
-	diff - <(sed -n 2,17p list) <<-'END'
+	diff - <(sed -n 2,18p list) <<-'END'
 		RabbitMQ from the shell
-
 		Messages    send          put messages into a queue
 		            receive       print the messages of a queue
 		Logs        emit-log      publish log lines to an exchange
 		            receive-logs  print what is published to an exchange
 		Jobs        work-publish  put tasks into a durable queue
 		            worker        run a command for each message
-		            rpc-call      send a request and print the reply
+		            rpc-call      send a request, which an rpc-server answers
 		            fleet         list, pause and drain running workers
 		Operations  queue         list, declare, inspect and delete queues
 		            exchange      list, declare, bind and delete exchanges
@@ -42,11 +41,13 @@ install_copy() {
 		            spool         send messages saved during an outage
 		Testing     expect        test which messages a command publishes
 		            sandbox       run a command in a temporary virtual host
+		            ping          wait until the broker answers
+		Aliases     emit_log_topic, new_task and the tutorials' other names
 	END
 	grep -q 'PROGRAM \[argument' list
 	rmq --help | diff list -
 	run -0 rmq --help=complete
-	[[ ${output//[$'\t\n']/ } == 'help open a manual page unpack create links and completion '*'new-task alias of work-publish'* ]]
+	[[ ${output//[$'\t\n']/ } == 'help open a manual page unpack create links and completion ping wait '*'new-task alias of work-publish'* ]]
 }
 
 # bats test_tags=slow

@@ -19,7 +19,7 @@ static const struct program {
 	{ "", "receive-logs", "print what is published to an exchange" },
 	{ "Jobs", "work-publish", "put tasks into a durable queue" },
 	{ "", "worker", "run a command for each message" },
-	{ "", "rpc-call", "send a request and print the reply" },
+	{ "", "rpc-call", "send a request, which an rpc-server answers" },
 	{ "", "fleet", "list, pause and drain running workers" },
 	{ "Operations", "queue", "list, declare, inspect and delete queues" },
 	{ "", "exchange", "list, declare, bind and delete exchanges" },
@@ -107,6 +107,8 @@ static const struct {
 
 enum { PROGRAMS = sizeof programs / sizeof *programs, TOPICS = sizeof topics / sizeof *topics, LINE = 80 };
 
+#define OVERVIEW_ROW	"\n%-12s%-14s%s"	/* a heading, a program and its summary */
+
 const char *
 catalog_find(const char *word)
 {
@@ -178,13 +180,15 @@ catalog_overview(bool with_topics)
 {
 	static char text[(PROGRAMS + TOPICS) * LINE];
 
-	strlcpy(text, "RabbitMQ from the shell\n", sizeof text);
+	strlcpy(text, "RabbitMQ from the shell", sizeof text);
 	for (const struct program *p = programs; p < programs + PROGRAMS; p++) {
 		size_t len = strlen(text);
 
 		if (p->task != NULL)
-			snprintf(text + len, sizeof text - len, "\n%-12s%-14s%s", p->task, p->name, p->about);
+			snprintf(text + len, sizeof text - len, OVERVIEW_ROW, p->task, p->name, p->about);
 	}
+	snprintf(text + strlen(text), sizeof text - strlen(text), OVERVIEW_ROW "\n%-12s%s", "", "ping", CATALOG_PING,
+	    "Aliases", "emit_log_topic, new_task and the tutorials' other names");
 	for (const struct topic *t = topics; with_topics && t < topics + TOPICS; t++) {
 		size_t len = strlen(text);
 
@@ -199,8 +203,8 @@ catalog_completions(bool with_topics)
 {
 	static char text[(PROGRAMS + TOPICS) * LINE];
 
-	strlcpy(text, with_topics ? "" : "help\topen a manual page\nunpack\tcreate links and completion\n",
-	    sizeof text);
+	strlcpy(text, with_topics ? "" :
+	    "help\topen a manual page\nunpack\tcreate links and completion\nping\t" CATALOG_PING "\n", sizeof text);
 	for (const struct topic *t = topics; with_topics && t < topics + TOPICS; t++) {
 		size_t len = strlen(text);
 

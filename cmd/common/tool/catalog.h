@@ -6,6 +6,9 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+/* The summary of "rmq ping", which is a command of rmq and not a program. */
+#define CATALOG_PING	"wait until the broker answers"
+
 /* Returns the program or alias that the word names, or NULL.  The word may have "_" in place of "-". */
 const char *catalog_find(const char *word);
 
