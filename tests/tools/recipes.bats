@@ -18,12 +18,17 @@ setup_file() {
 }
 
 setup() {
+	policies=()
 	command -v jq >/dev/null || skip 'no jq'
 	cd "$BATS_TEST_TMPDIR" || return
 	docs=$tests/../docs
 }
 
-teardown() { end_spawned; }
+teardown() {
+	local name
+	end_spawned
+	for name in $(printf '%s\n' "${policies[@]}" | sort -u); do "$broker" ctl clear_policy -p "$VHOST" "$name"; done
+}
 
 # Writes to ./recipe the first code block that has the text.
 take() { code_block "$1" "${2:-recipes.md}" >recipe; } # TEXT [PAGE]
@@ -391,6 +396,13 @@ take_replacement() {
 	take 'replace ledger ledger.tmp'
 }
 
+set_policy() { # NAME PRIORITY PATTERN DEFINITION
+	policies+=("$1")
+	"$broker" ctl set_policy -p "$VHOST" --apply-to queues --priority "$2" "$1" "$3" "$4"
+}
+
+shows() { queue info "$1" | grep -F -e "$2"; } # QUEUE TEXT
+
 # Checks that the queue has the backlog, and is the only one that is bound.
 has_backlog() { # QUEUE
 	[ "$(exchange route amq.topic ledger.new)" = "$1" ]
@@ -413,25 +425,49 @@ has_backlog() { # QUEUE
 @test "a queue is not replaced while a policy limits it to less than the backlog, and is once the policy fits" {
 	need_control ctl
 	take_replacement
-	"$broker" ctl set_policy -p "$VHOST" --apply-to queues short '^ledger\.tmp$' '{"max-length": 2}'
+	set_policy short 0 '^ledger\.tmp$' '{"max-length": 2}'
 	run ! sh recipe
 	[[ $output == *'the length limit of ledger.tmp may be too low' ]]
 	drop ledger.tmp
-	"$broker" ctl set_policy -p "$VHOST" --apply-to queues short '^ledger\.tmp$' '{"max-length": 3}'
-	sh recipe
-	"$broker" ctl clear_policy -p "$VHOST" short
+	set_policy short 0 '^ledger(\.tmp)?$' '{"max-length": 3}'
+	run -0 sh recipe
+	[[ $output == *'{"type":"quorum","policy":"short"}'*'"max-length":3'* ]]
 	has_backlog ledger
 }
 
-@test "the policy for a queue displaces its present one, and keeps its messages" {
+# The first policy is older than the queue, so that the queue's statistics never lack its length limit.
+@test "a queue is not replaced by one that would lose a setting of its policy, and is once that is declared" {
 	need_control ctl
+	set_policy present 0 '^ledger$' '{"max-length": 50}'
 	take_replacement
-	"$broker" ctl set_policy -p "$VHOST" --apply-to queues present '^ledger' '{"max-length": 10}'
+	run ! sh recipe
+	[[ $output == *"ledger.tmp would lose the policy's max-length" ]]
+	drop ledger.tmp
+	set_policy present 0 '^ledger(\.tmp)?$' '{"max-length": 50, "queue-mode": "lazy"}'
+	run ! sh recipe
+	[[ $output == *"ledger.tmp would lose the policy's max-length" ]]
+	drop ledger.tmp
+	await 60 shows ledger 'queue-mode = lazy (policy)'
+	replace '--queue-type quorum' '--queue-type quorum --max-length 60'
+	run -0 sh recipe
+	[[ $output == *'{"type":"quorum","policy":false}'*'"max-length":60'* ]]
+	has_backlog ledger
+}
+
+@test "the policy for a queue fails beside one of a higher priority, displaces a lower one, and keeps the messages" {
+	need_control ctl
+	set_policy present 20 '^ledger' '{"max-length": 10}'
+	take_replacement
 	take 'rabbitmqctl set_policy'
+	policies+=(ledger)
 	replace 'rabbitmqctl set_policy -p /' "'$broker' ctl set_policy -p '$VHOST'"
-	sh recipe
-	await 60 sh -c "sleep 0.5; queue info ledger | grep 'max-length = 100000 (policy)'"
-	for name in present ledger; do "$broker" ctl clear_policy -p "$VHOST" "$name"; done
+	replace 'sleep 15' "timeout 60 sh -c 'until queue info ledger | grep -q \"= \$limit (policy)\"; do sleep 0.5; done'"
+	limit=10 run -1 sh recipe
+	[[ $output == *'policy        present'*'max-length = 10 (policy)'* ]]
+	replace '--priority 10' '--priority 21'
+	limit=100000 run -0 sh recipe
+	[[ $output == *'policy        ledger'*'max-length = 100000 (policy)'* ]]
+	limit=100000 fails_with rmq 'queue info'
 	has_backlog ledger
 }
 
