@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See wait.h. */
+#include <sys/param.h>
+
 #include <signal.h>
 #include <unistd.h>
 
@@ -19,7 +21,7 @@
 #include "worker/until.h"
 #include "worker/wait.h"
 
-enum { LATE_LINES_MS = 1000 };
+enum { LATE_LINES_MS = 1000, LAST_OUTPUT_MS = 2000 };
 
 /*
  * True if waiting messages fill over half of the spare prefetch, so that new deliveries need not wake the worker.
@@ -125,23 +127,28 @@ wait_for_exits(struct worker *w)
 	return runner_stop(w->runner);
 }
 
-/* Returns until when the output that is left after the last job may hold the worker; -1: without a limit. */
+/*
+ * Returns until when the output that is left after the last job may hold the worker; -1: without a limit.  A stop that
+ * has run out of time, and so is in doubt, still leaves a moment to a handler's `sort'.
+ */
 static int64_t
-output_limit(const struct worker *w, int64_t now)
+output_limit(const struct shutdown *s, int64_t now)
 {
-	const struct shutdown *s = &w->shutdown;
+	int64_t earliest = now + MIN(s->grace_ms, LAST_OUTPUT_MS);
 
+	if (shutdown_has(s, SHUTDOWN_IN_DOUBT))
+		return earliest;
 	if (shutdown_is_urgent(s))
-		return now + shutdown_grace_left_ms(s, now);
-	return limits_deadline() != -1 ? limits_deadline() + s->grace_ms : -1;
+		return now + s->grace_ms;
+	return limits_deadline() != -1 ? MAX(limits_deadline() + s->grace_ms, earliest) : -1;
 }
 
 static void
 wait_for_relay(struct worker *w, struct relay *relay)
 {
-	int64_t now = rmq_now(), end = output_limit(w, now);
+	int64_t now = rmq_now(), end = output_limit(&w->shutdown, now);
 
-	if (end != -1)
+	if (shutdown_is_urgent(&w->shutdown))
 		writers_stop(&relay->writers, end - now, now);
 	while (relay_continues(relay, rmq_now()) && (end == -1 || rmq_now() < end))
 		if (!wait_at_end(w, loop_earlier(end, relay_deadline(relay))))
@@ -167,7 +174,7 @@ static void
 wait_for_tagged_lines(struct worker *w)
 {
 	struct printer *printer = &w->outputs.printer;
-	int64_t now = rmq_now(), end = loop_earlier(now + LATE_LINES_MS, output_limit(w, now));
+	int64_t now = rmq_now(), end = loop_earlier(now + LATE_LINES_MS, output_limit(&w->shutdown, now));
 
 	while (printer_may_get_more(printer) && rmq_now() < end)
 		if (!wait_at_end(w, end))

@@ -97,8 +97,8 @@ no_line_is_lost() {
 
 # bats test_tags=timing
 @test "-W gives a stalled reader the time of --grace only once" {
-	spawn_with_stalled_reader -W 3 --grace 4
-	strictly expect_status 75 w 9
+	spawn_with_stalled_reader -W 3 --grace 6
+	strictly expect_status 75 w 13
 	no_line_is_lost
 }
 
@@ -168,6 +168,30 @@ without_reader() { # SIGPIPE-OPTION-OF-ENV HANDLER
 	stage --resident -P 2 -- ./handler 2>err | cat >printed
 	[ "$(tr -d 0 <printed | tr '\0' @ | grep -o -e @ -e late -e bye | sort | xargs)" = '@ @ bye bye late late' ]
 	[ "$(wc -c <printed) $(grep -c warning err)" = '140020 0' ]
+}
+
+# bats test_tags=slow,timing
+@test "a distant -W does not shorten the wait for a handler's slow filter" {
+	write_handler 'exec > >(exec 3>&-; cat; for n in {1..60}; do sleep 0.1; echo "late $n"; done)'
+	put a
+	stage --resident -- ./handler 2>err | cat >printed
+	[ "$(grep -c late printed) $(grep -c warning err)" = '60 0' ]
+}
+
+# bats test_tags=timing
+@test "a handler's filter still gets a moment when a stop has used up --grace" {
+	printf '%s\n' '#!/usr/bin/env bash' 'exec > >(exec 3>&-; sort; ./reaped $$; echo late)' \
+		'read -r id _; echo >>log; ./linger; sleep 1.5; echo "$id 0" >&3; cat; sleep 2' >handler
+	chmod +x handler
+	put a
+	mkfifo pipe
+	spawn reader cat pipe
+	spawn w sh -c 'exec "$@" >pipe' sh worker -q "$queue" --forward "$next" --resident --grace 3 -- ./handler
+	await 10 has_run 1
+	touch go
+	stop_worker
+	expect_status 0 reader
+	[ "$(<reader.out)" = late ]
 }
 
 # The handler's last output is more than the pipe to the reader holds, but the handler itself can finish.

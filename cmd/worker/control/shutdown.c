@@ -32,11 +32,9 @@ shutdown_is_urgent(const struct shutdown *s)
 int64_t
 shutdown_grace_left_ms(const struct shutdown *s, int64_t now)
 {
-	int64_t until = s->stage == STAGE_DRAINING ? s->deadline : s->grace_until;
-
 	if (s->stage == STAGE_RUNNING)
 		return s->grace_ms;
-	return until > now ? until - now : 0;
+	return s->stage == STAGE_DRAINING && s->deadline > now ? s->deadline - now : 0;
 }
 
 void
@@ -89,7 +87,7 @@ static void
 enter(struct shutdown *s, enum shutdown_stage stage, int64_t now)
 {
 	if (stage == STAGE_DRAINING)
-		s->deadline = s->grace_until = now + s->grace_ms;
+		s->deadline = now + s->grace_ms;
 	else if (stages[stage].limit_ms > 0)
 		s->deadline = now + stages[stage].limit_ms;
 	s->stage = stage;
@@ -103,7 +101,6 @@ cut_short(struct shutdown *s, int64_t now)
 
 	if (next != STAGE_EXITED)
 		shutdown_request(s, SHUTDOWN_IN_DOUBT, 0);
-	s->grace_until = now;
 	enter(s, next, now);
 }
 

@@ -38,7 +38,6 @@ struct shutdown {
 	int64_t		 grace_ms;
 	enum shutdown_stage stage;
 	int64_t		 deadline;	/* when the current stage is cut short; unset in STAGE_RUNNING */
-	int64_t		 grace_until;	/* when the stop's --grace ends, or was cut short; unset likewise */
 	unsigned	 reasons;	/* a bit for each shutdown_reason that was requested */
 	int		 status, signal;
 	unsigned	 signals, signals_obeyed;	/* repeated signals, and how many of them have ended a stage */
@@ -76,8 +75,7 @@ struct shutdown_verdict shutdown_verdict(const struct shutdown *s, const struct 
 bool	shutdown_has(const struct shutdown *s, enum shutdown_reason reason);
 /* True if the reason is a signal, an error or the fleet, and not just a limit or an empty queue. */
 bool	shutdown_is_urgent(const struct shutdown *s);
-/* Returns the time until jobs are terminated; once they have ended, what they have left of --grace. */
-int64_t	shutdown_grace_left_ms(const struct shutdown *s, int64_t now);
+int64_t	shutdown_grace_left_ms(const struct shutdown *s, int64_t now);	/* until jobs are terminated */
 
 static inline bool
 shutdown_requested(const struct shutdown *s)
