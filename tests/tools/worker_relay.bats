@@ -126,6 +126,14 @@ no_line_is_lost() {
 	done
 }
 
+@test "three workers with --tag tear no line either" {
+	put a b c
+	for _ in 1 2 3; do
+		worker -q "$queue" -c 1 -W 60 --tagstring %s -- seq -f %097g 20000 &
+	done | dd bs=512 status=none >printed
+	[ "$(grep -cxE '[abc].[0-9]{97}' printed)" = 60000 ]
+}
+
 @test "a line that has no newline yet is written at once" {
 	write_handler 'printf "prompt: "'
 	spawn w sh -c '"$@" | cat' sh worker -q "$queue" --forward "$next" -c 1 --resident -- ./handler

@@ -32,12 +32,13 @@ printer_open(struct printer *p, const struct printer_config *config)
 	*p = (struct printer){ .config = *config };
 	TAILQ_INIT(&p->running);
 	TAILQ_INIT(&p->ended);
-	if (config->mode != PRINT_NOTHING) {
+	if (config->mode != PRINT_NOTHING)
 		output_open(&p->out, STDOUT_FILENO, false, 1);
-		output_keep_lines(&p->out);
-	}
 	output_open(&p->err, STDERR_FILENO, false, 1);
-	output_keep_lines(&p->err);
+	if (config->by_line) {
+		output_keep_lines(&p->out);
+		output_keep_lines(&p->err);
+	}
 }
 
 void

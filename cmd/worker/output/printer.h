@@ -29,6 +29,7 @@ enum printer_mode {
 
 struct printer_config {
 	enum printer_mode mode;
+	bool		 by_line;		/* a line must stay whole, rather than a job's whole output */
 	bool		 ends_by_itself;	/* the worker has a limit, or stops when its work is done */
 	struct shutdown	*shutdown;
 };
