@@ -213,23 +213,34 @@ without_leases() { # COMMAND...
 	[ "$output, $(bodies)" = ', a' ]
 }
 
-@test "without leases, a job that leaves its output to a background process causes one warning" {
-	local words="forwarding nothing, although a background process may still write its output; the worker cannot \
-wait for that without file leases in '$PWD', so run the job's commands as '{ ...; } | tee log'"
+unseen_writer="what a background process writes after the command's exit can be lost, as '.' has no file leases; \
+run the job's commands as '{ ...; } | tee log'"
+
+@test "without leases, a job that leaves its output to a slow background process causes one warning" {
 	declare_queue "$next"
 	put a b
-	TMPDIR=$PWD run -0 without_leases stage -- bash -c 'exec > >(exec 2>&-; ./linger; tee -a log); cat'
-	[[ $output == "worker: warning: message '"*"': $words" ]]
+	TMPDIR=. run -0 without_leases stage -- bash -c 'exec > >(exec 2>&-; ./linger; tee -a log); cat'
+	[[ $output == "worker: warning: message '"*"': $unseen_writer" ]]
 	[ "${#lines[@]} $(depth "$next")" = '1 0' ]
 	put a b
 	run -0 without_leases stage -- bash -c '{ cat; echo; } | tee -a log'
 	[ "$output, $(bodies)" = ', a b' ]
 }
 
-@test "without leases, a filter that forwards nothing causes no warning" {
+# bats test_tags=timing
+@test "without leases, an output that comes just after the exit is forwarded, with that warning" {
+	declare_queue "$next"
+	put a
+	TMPDIR=. run -0 without_leases stage -- sh -c 'body=$(cat); (./reaped $$; sleep 0.1; echo "$body") &'
+	[[ $output == *"$unseen_writer" ]]
+	[ "$(bodies)" = a ]
+}
+
+# bats test_tags=timing
+@test "without leases, a filter that forwards nothing causes no warning, even if a helper ends after it" {
 	declare_queue "$next"
 	put a b
-	run -0 without_leases stage -- sh -c 'cat | sed /a/d'
+	run -0 without_leases stage -- bash -c 'exec 2> >(exec >&2; cat; sleep 0.1); sed /a/d'
 	[ "$output, $(bodies)" = ', b' ]
 }
 

@@ -388,6 +388,14 @@ job_describe(int status, char *text, size_t size)
 		snprintf(text, size, "exit status %d", WEXITSTATUS(status));
 }
 
+void
+job_adopt_orphans(void)
+{
+#ifdef PR_SET_CHILD_SUBREAPER
+	(void)prctl(PR_SET_CHILD_SUBREAPER, 1);
+#endif
+}
+
 bool
 job_group_exists(pid_t pid)
 {

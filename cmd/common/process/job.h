@@ -57,6 +57,7 @@ pid_t	job_ended(int *status);		/* one that has, does not wait; 0: none; the stat
 pid_t	job_find_stopped(pid_t pid);	/* this process or a descendant, if a signal has stopped it; else 0 */
 bool	job_succeeded(int status);
 void	job_describe(int status, char *text, size_t size);	/* "exit status 3", "signal 9 (Killed)" */
+void	job_adopt_orphans(void);	/* job_ended() then reaps them too; only on Linux */
 bool	job_group_exists(pid_t pid);	/* the process group of this job still has a member */
 void	job_kill(pid_t, int sig);	/* the whole process group */
 

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "loop/loop.h"
+#include "process/job.h"
 #include "worker/output/stdout_files.h"
 #include "worker/output/temp_file.h"
 #include "worker/output/writers.h"
@@ -25,6 +26,7 @@ struct stdout_file {
 	int		 write_error;	/* why the file could take no more at some time, as an errno value; or 0 */
 	enum { WAIT_NONE, WAIT_RUNNING, WAIT_GIVEN_UP } wait;
 	struct writers	 writers;	/* unless WAIT_NONE */
+	pid_t		 group;		/* stands in for the writers if they cannot be seen; or 0 */
 };
 
 void
@@ -58,6 +60,9 @@ stdout_files_add(struct stdout_files *files, enum stdout_use use, void *owner, i
 		free(f);
 		return NULL;
 	}
+	/* A zombie stays in its process group, and a container's first process may never reap it. */
+	if (use == STDOUT_FOR_FORWARD && !stdout_files_shows_writers(f))
+		job_adopt_orphans();
 	f->files = files;
 	f->owner = owner;
 	f->use = use;
@@ -91,18 +96,26 @@ stdout_files_next_oversized(struct stdout_files *files, int64_t now)
 	return NULL;
 }
 
+static bool
+has_writer(const struct stdout_file *f)
+{
+	return f->group != 0 ? job_group_exists(f->group) : temp_file_has_writer(&f->temp);
+}
+
 /* The size is read first, so that it has as little as possible of what a writer adds after the exit. */
 bool
-stdout_files_await_writers(struct stdout_file *f, bool succeeded, int64_t now)
+stdout_files_await_writers(struct stdout_file *f, bool succeeded, pid_t group, int64_t now)
 {
 	bool forwards = f->use == STDOUT_FOR_FORWARD;
 	int64_t size = stdout_files_size(f);
 
-	if ((forwards && !succeeded) || size == -1 || !temp_file_has_writer(&f->temp))
+	if (forwards && size == 0 && !stdout_files_shows_writers(f) && !f->files->groups_outlast)
+		f->group = group;
+	if ((forwards && !succeeded) || size == -1 || !has_writer(f))
 		return false;
 	f->limited = false;
 	f->wait = WAIT_RUNNING;
-	writers_begin(&f->writers, forwards, size, now);
+	writers_begin(&f->writers, forwards && f->group == 0, size, now);
 	return true;
 }
 
@@ -114,10 +127,12 @@ stdout_files_next_ready(struct stdout_files *files, int64_t now)
 	TAILQ_FOREACH(f, &files->incomplete, link) {
 		if (f->wait != WAIT_RUNNING || now < f->writers.check_at)
 			continue;
-		if (!temp_file_has_writer(&f->temp))
+		if (!has_writer(f))
 			f->wait = WAIT_NONE;
 		else if (!writers_keep_waiting(&f->writers, stdout_files_size(f), now))
 			f->wait = WAIT_GIVEN_UP;
+		if (f->wait == WAIT_GIVEN_UP && f->group != 0)
+			files->groups_outlast = true;
 		if (f->wait != WAIT_RUNNING)
 			return f->owner;
 	}

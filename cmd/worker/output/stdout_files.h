@@ -22,6 +22,7 @@ struct stdout_files {
 	TAILQ_HEAD(, stdout_file) incomplete;
 	int64_t		 max_size;	/* of an output that is published */
 	int64_t		 size_check_at;	/* when some file may have exceeded its limit; -1: none has a limit */
+	bool		 groups_outlast;	/* a job's process group was awaited in vain, so no further one is */
 	struct reopening reopening;
 };
 
@@ -39,9 +40,12 @@ int64_t	stdout_files_deadline(const struct stdout_files *files);	/* -1: none */
 /*
  * Call when the command has exited by itself.  Returns true if the output is not complete before
  * stdout_files_next_ready() returns its owner.  A failed job's output is not forwarded, so it is not awaited either.
+ *
+ * Without file leases, the writers cannot be seen.  An empty output that is to be forwarded then awaits the command's
+ * process `group' for a second, which tells a filter that printed nothing from a job whose `tee' is about to write.
  */
-bool	stdout_files_await_writers(struct stdout_file *file, bool succeeded, int64_t now);
-bool	stdout_files_shows_writers(const struct stdout_file *file);	/* false: it is never awaited */
+bool	stdout_files_await_writers(struct stdout_file *file, bool succeeded, pid_t group, int64_t now);
+bool	stdout_files_shows_writers(const struct stdout_file *file);	/* it has file leases */
 /* If the wait was given up, the output is what was there at the exit.  The second returns the bytes beyond that. */
 bool	stdout_files_gave_up(const struct stdout_file *file);
 int64_t	stdout_files_dropped(const struct stdout_file *file);
