@@ -12,6 +12,8 @@
 #include "tool/plural.h"
 #include "tool/tool.h"
 
+#define DECLARE_ADVICE "; declare it beforehand, with the tested program's settings"
+
 static void
 report_command(struct watch *w)
 {
@@ -98,6 +100,14 @@ report_messages(struct watch *w)
 		report_difference(w);
 }
 
+static const char *
+declare_advice(void)
+{
+	if (connect_state()->needs_options)
+		return DECLARE_ADVICE " and the same connection options: rmq exchange declare NAME TYPE";
+	return DECLARE_ADVICE ": rmq exchange declare NAME TYPE";
+}
+
 static void
 report_deaf(struct watch *w)
 {
@@ -105,8 +115,8 @@ report_deaf(struct watch *w)
 	bool lacks_exchange = w->what->queue == NULL && error->code == REPLY_NOT_FOUND;
 
 	if (!w->link.was_up)
-		result_fail(&w->result, status_of(error->status), "%s%s", error->text, lacks_exchange ?
-		    "; declare it beforehand, with the tested program's settings: rmq exchange declare NAME TYPE" : "");
+		result_fail(&w->result, status_of(error->status), "%s%s", error->text,
+		    lacks_exchange ? declare_advice() : "");
 	else
 		result_fail(&w->result, EX_TEMPFAIL, "the test is incomplete, as messages may have been missed: %s",
 		    rmq_failed(w->mq) ? error->text : w->link.lost);

@@ -101,3 +101,11 @@ piped() { "$@" < <(cat input); } # COMMAND...
 	worker --help | grep -e '-W, .* stop the worker after this time'
 	receive --help | grep -e '-W, .* stop after this time'
 }
+
+@test "advice to bind or declare asks for the same connection options if options chose the broker" {
+	echo line >input
+	run -67 emit_log_direct --url "$AMQP_URL" -e amq.direct -l -f input --follow=once --checkpoint state nowhere
+	[[ ${lines[1]} == *'bind it with the same connection options: rmq queue bind QUEUE amq.direct nowhere' ]]
+	run -67 expect --url "$AMQP_URL" -e missing -- true
+	[[ $output == *"program's settings and the same connection options: rmq exchange declare NAME TYPE" ]]
+}

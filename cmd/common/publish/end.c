@@ -8,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "connect/connect.h"
 #include "connect/eager.h"
 #include "loop/loop.h"
 #include "output/options.h"
@@ -194,7 +195,8 @@ advise_on_unroutable_log(const struct target *target, struct send_error *e)
 		    "--on-error=skip --reject-file FILE");
 		return;
 	}
-	sender_append(e, "declare a queue, and bind it with: rmq queue bind QUEUE %s", cmdline_word(target->exchange));
+	sender_append(e, "declare a queue, and bind it with%s: rmq queue bind QUEUE %s",
+	    connect_state()->needs_options ? " the same connection options" : "", cmdline_word(target->exchange));
 	if (key != NULL && *key != '\0')
 		sender_append(e, " %s", cmdline_word(key));
 }
