@@ -143,6 +143,7 @@ run_backup() { # NIGHT
 start_shipping() { start "$1" cron_job "exec $(cron_entry backup.state)"; } # NAME
 
 cron_job_down() {
+	finish 0 cron_job "$(grep -o 'touch ~/[a-z.]*' "$tests/../docs/logging.md")"
 	run_backup 1
 	start_shipping waiting
 	await_log 'cannot connect' waiting.err
