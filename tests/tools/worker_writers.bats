@@ -19,7 +19,8 @@ setup() {
 }
 
 gave_up="a background process keeps its output open, so only what was written before the command's exit is used; \
-to wait for all of it, run the job's commands as '{ ...; } | tee log'; detach a daemon with '( task ) >/dev/null 2>&1 &'"
+to wait for all of it, run the job's commands as 'set -o pipefail; { ...; } | tee log'; \
+detach a daemon with '( task ) >/dev/null 2>&1 &'"
 through_tee=(bash -c 'exec > >(tee -a log); cat')
 
 stage() { worker -q "$queue" --forward "$next" --until-empty -W 60 "$@"; } # OPTION... -- COMMAND...
@@ -214,7 +215,7 @@ without_leases() { # COMMAND...
 }
 
 unseen_writer="what a background process writes after the command's exit can be lost, as '.' has no file leases; \
-run the job's commands as '{ ...; } | tee log'"
+run the job's commands as 'set -o pipefail; { ...; } | tee log'"
 
 @test "without leases, a job that leaves its output to a slow background process causes one warning" {
 	declare_queue "$next"
@@ -223,8 +224,13 @@ run the job's commands as '{ ...; } | tee log'"
 	[[ $output == "worker: warning: message '"*"': $unseen_writer" ]]
 	[ "${#lines[@]} $(depth "$next")" = '1 0' ]
 	put a b
-	run -0 without_leases stage -- bash -c '{ cat; echo; } | tee -a log'
+	local advice=${unseen_writer##* as \'}
+	advice=${advice%\'}
+	run -0 without_leases stage -- bash -c "${advice/.../cat; echo}"
 	[ "$output, $(bodies)" = ', a b' ]
+	put c
+	run -1 without_leases stage --attempts 1 -- bash -c "${advice/.../echo partial; false}"
+	[ "$(depth "$next") $(depth "$queue.dead")" = '0 1' ]
 }
 
 # bats test_tags=timing
