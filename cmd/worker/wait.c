@@ -8,6 +8,7 @@
 #include "loop/limits.h"
 #include "loop/loop.h"
 #include "output/progress.h"
+#include "tool/hint.h"
 #include "tool/tool.h"
 #include "worker/backlog.h"
 #include "worker/check.h"
@@ -179,6 +180,9 @@ wait_for_tagged_lines(struct worker *w)
 	while (printer_may_get_more(printer) && rmq_now() < end)
 		if (!wait_at_end(w, end))
 			break;
+	if (printer_may_get_more(printer))
+		HINT_ONCE("warning: not waiting for the rest of a job's output, which a background process or a slow "
+		    "reader holds up");
 	printer_close_pipes(printer);
 }
 

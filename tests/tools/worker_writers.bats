@@ -267,6 +267,12 @@ run the job's commands as 'set -o pipefail; { ...; } | tee log'"
 	[ "$(<w.out), $(<w.err)" = $'m1\tready, ' ]
 }
 
+@test "a terminal is told that --tag gives up on a background process" {
+	put a
+	run -0 on_terminal "worker -q $queue -c 1 -W 60 --tag -- sh -c './linger &'"
+	[[ $output == *"warning: not waiting for the rest of a job's output, which a background process or a slow reader holds up"* ]]
+}
+
 # bats test_tags=timing
 @test "a signal during the wait for the last lines of --tag does not change the status" {
 	put a
