@@ -13,6 +13,7 @@
 #include "tool/tool.h"
 
 #define DECLARE_ADVICE "; declare it beforehand, with the tested program's settings"
+#define DECLARE_COMMAND "rmq exchange declare NAME TYPE, and --transient unless it is durable"
 
 static void
 report_command(struct watch *w)
@@ -104,8 +105,8 @@ static const char *
 declare_advice(void)
 {
 	if (connect_state()->needs_options)
-		return DECLARE_ADVICE " and the same connection options: rmq exchange declare NAME TYPE";
-	return DECLARE_ADVICE ": rmq exchange declare NAME TYPE";
+		return DECLARE_ADVICE " and the same connection options: " DECLARE_COMMAND;
+	return DECLARE_ADVICE ": " DECLARE_COMMAND;
 }
 
 static void

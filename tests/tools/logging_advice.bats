@@ -107,5 +107,5 @@ piped() { "$@" < <(cat input); } # COMMAND...
 	run -67 emit_log_direct --url "$AMQP_URL" -e amq.direct -l -f input --follow=once --checkpoint state nowhere
 	[[ ${lines[1]} == *'bind it with the same connection options: rmq queue bind QUEUE amq.direct nowhere' ]]
 	run -67 expect --url "$AMQP_URL" -e missing -- true
-	[[ $output == *"program's settings and the same connection options: rmq exchange declare NAME TYPE" ]]
+	[[ $output == *"program's settings and the same connection options: rmq exchange declare NAME TYPE, and --transient unless it is durable" ]]
 }

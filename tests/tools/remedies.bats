@@ -374,7 +374,7 @@ follow_table() {
 @test "remedies for a call or a test that comes too early" {
 	follow_table <<-'END'
 		{rpc-call -q $q hi=>rpc-call -q $q \1 60 hi 2>err & await_log 'still trying' err && rpc-server -q $q -c 1 cat && wait $!} :: to wait for its server to start, use (.*) SECS :: hi
-		{=>\1 $x topic --transient &&} expect -e $x --body hi -- emit_log_topic -e $x a.b hi {=>&& echo passed} :: declare it beforehand, with the tested program's settings: (.*) NAME TYPE :: passed
+		{=>\1 $x topic \2 &&} expect -e $x --body hi -- emit_log_topic -e $x a.b hi {=>&& echo passed} :: declare it beforehand, with the tested program's settings: (.*) NAME TYPE, and (--[a-z]*) unless :: passed
 	END
 }
 
