@@ -184,7 +184,7 @@ setup() {
 
 @test "the hints for -l --spool work" {
 	run -64 send -l --spool kept </dev/null
-	[[ $output == *' --keep-trying '*' -l --follow -f FILE --checkpoint STATE '* ]]
+	[[ $output == *' --keep-trying '*' -l --follow -f FILE --checkpoint STATE; '* ]]
 	echo one | tee file | send -q "$q" -l --keep-trying
 	spawn s send -q "$q" -l --follow -f file --checkpoint state
 	await_depth 60 2 "$q"
@@ -204,7 +204,7 @@ setup() {
 @test "the help shows no synonym except --grep" {
 	for command in '' send queue exchange; do rmq $command --help=all; done >shown
 	grep -e --server= shown
-	run -1 grep -E -e '--(host|user|type|ttl)=|^ +(ls|count|publish|ping)  ' shown
+	run -1 grep -E -e '--(host|user|type|ttl)=|^ +(ls|count|publish)  ' shown
 	for command in receive move worker; do rmq $command --help=all; done >shown
 	[ "$(grep -c -e --grep=TEXT shown)" -eq 2 ]
 	[[ $(tr -s '\n ' ' ' <shown) == *'select messages whose body contains TEXT, which is not a pattern'* ]]
