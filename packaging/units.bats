@@ -29,12 +29,13 @@ setup() {
 }
 
 teardown() {
-	journalctl --no-hostname --since "$since" --lines 40 --unit 'rmq-*' # shown if the case has failed
+	journalctl --no-hostname --since "$since" --lines 40 --unit 'rmq-*' --unit spool # shown if the case has failed
 	if is_rebooting; then return; fi
 	touch /run/go
 	systemctl stop "$worker" "$follower" "$collector" || :
+	[ ! -e /etc/systemd/system/spool.timer ] || systemctl disable --now spool.timer
 	rm -rf /etc/rmq-{worker,follow,collect}/* /etc/systemd/system/{,*/}rmq-* /var/{lib,log}/{,private/}rmq-* \
-		/usr/sbin/policy-rc.d /run/go
+		/etc/systemd/system/spool.* /etc/default/spool /var/spool/outgoing /usr/sbin/policy-rc.d /run/go
 	systemctl daemon-reload
 	for queue in pictures archive; do [ ! -x /usr/bin/rmq ] || rmq queue delete "$queue"; done
 }
@@ -42,11 +43,15 @@ teardown() {
 is_rebooting() { [ -e /srv/check/rebooting ]; }
 
 # Writes the manual's block whose first line names the file.
-from_manual() { # FILE
-	sed -n "\\|^# $1\$|,/^\`\`\`/p" /srv/check/deployment.md | sed '$d' | install -D -m 600 /dev/stdin "$1"
+from_manual() { # FILE [PAGE]
+	sed -n "\\|^# $1\$|,/^\`\`\`/p" "/srv/check/${2:-deployment.md}" | sed '$d' |
+		install -D -m 600 /dev/stdin "$1"
 	[ -s "$1" ]
 	systemctl daemon-reload
 }
+
+# Prints the rest of a block of logging.md, from the line that matches.
+logging_commands() { sed -n "/$1/,/^\`\`\`/p" /srv/check/logging.md | sed '$d' | grep .; } # PATTERN
 
 drop_in() { # UNIT SETTING
 	printf '[Service]\n%s\n' "$2" | install -D -m 644 /dev/stdin "/etc/systemd/system/$1.service.d/check.conf"
@@ -95,6 +100,40 @@ install_old_package() {
 	dpkg --purge rmq-tools
 	dpkg -i old.deb
 	systemctl daemon-reload
+}
+
+@test "the timer of the guide to logging sends the alerts that root and its own user saved in an outage" {
+	declare=$(logging_commands '^rmq exchange declare')
+	install=$(logging_commands '^chown root:backup')
+	alert=$(logging_commands '^\. .etc.default.spool')
+	sh -ec "$declare"
+	for file in /etc/default/spool /etc/systemd/system/spool.{service,timer}; do from_manual "$file" logging.md; done
+	chmod 644 /etc/default/spool # as an editor leaves it
+	sh -ec "$install"
+	run ! setpriv --reuid daemon --regid daemon --clear-groups cat /etc/default/spool
+	systemctl stop rabbitmq-server
+	for user in backup root; do
+		env -i -C / PATH=/usr/bin setpriv --reuid "$user" --regid "$user" --clear-groups sh -ec "$alert" || touch failed
+	done
+	systemctl start rabbitmq-server
+	[ ! -e failed ]
+	run -0 rmq receive -q archive -c 2 -W 180 -F '%r %s\n'
+	[ "$output" = $'backup.error failed\nbackup.error failed' ]
+	await has_property spool.service ActiveState inactive
+	[ -z "$(ls /var/spool/outgoing/new)" ]
+}
+
+@test "a job's temporary files are in memory, and on the disk with the drop-in" {
+	systemctl start "$worker"
+	job 'stat -f -c %T /tmp /var/tmp >types; stat -c %d /tmp /var/tmp >devices; touch first'
+	await test -e "$state/first"
+	[ "$(xargs <"$state/types")" = 'tmpfs tmpfs' ]
+	[ "$(uniq "$state/devices" | wc -l)" -eq 1 ]
+	from_manual "/etc/systemd/system/$worker.service.d/tmp.conf"
+	systemctl restart "$worker"
+	job 'stat -c %d "$(mktemp)" >devices; touch second'
+	await test -e "$state/second"
+	[ "$(cat "$state/devices")" = "$(stat -c %d /var/tmp)" ]
 }
 
 @test "a job can run a program in its working directory, which is its home" {
