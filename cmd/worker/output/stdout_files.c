@@ -191,18 +191,16 @@ unlist(struct stdout_file *f)
 static void
 check_room(struct stdout_file *complete)
 {
-	int error = temp_file_probe(&complete->temp, TEMP_FILE_BLOCK);
+	struct temp_file_probe probe = temp_file_probe(&complete->temp);
 	struct stdout_file *other;
 
-	if (error == 0)
-		return;
 	if (complete->write_error == 0)
-		complete->write_error = temp_file_probe(&complete->temp, 1);
-	if (error == EFBIG)	/* that limit is the file's own */
+		complete->write_error = probe.content_error;
+	if (probe.block_error == 0 || probe.block_error == EFBIG)	/* that limit is the file's own */
 		return;
 	TAILQ_FOREACH(other, &complete->files->incomplete, link)
 		if (other != complete && temp_file_may_be_cut(&other->temp))
-			other->write_error = error;
+			other->write_error = probe.block_error;
 }
 
 int

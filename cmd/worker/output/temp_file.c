@@ -133,43 +133,59 @@ temp_file_has_writer(const struct temp_file *file)
 	return file->takes_leases && try_lease(file->fd) == EAGAIN;
 }
 
+/* Extends the file from `*end' to `limit', as far as it can.  Returns 0 or an errno value. */
 static int
-append_and_undo(int fd, off_t end, size_t size)
+append_zeros(int fd, off_t *end, off_t limit)
 {
 	static const char zeros[TEMP_FILE_BLOCK];
-	size_t done = 0;
-	int error = 0;
 
-	while (done < size && error == 0) {
-		ssize_t n = pwrite(fd, zeros, size - done, end + (off_t)done);
+	while (*end < limit) {
+		ssize_t n = pwrite(fd, zeros, (size_t)(limit - *end), *end);
 
 		if (n == -1)
-			error = errno;
-		else
-			done += (size_t)n;
+			return errno;
+		*end += n;
 	}
-	if (done > 0 && ftruncate(fd, end) == -1)
-		return errno;
-	return error;
+	return 0;
 }
 
-int
-temp_file_probe(const struct temp_file *file, size_t size)
+static struct temp_file_probe
+append_and_undo(int fd, off_t size)
 {
-	struct stat st;
-	int error, writer;
+	struct temp_file_probe probe = { 0 };
+	off_t end = size;
 
-	if (fstat(file->fd, &st) == -1)
-		return errno;
+	probe.block_error = append_zeros(fd, &end, size + TEMP_FILE_BLOCK);
+	if (end == size)	/* a write can fail as a whole although the last block has room */
+		probe.content_error = append_zeros(fd, &end, size + 1);
+	if (end > size && ftruncate(fd, size) == -1)
+		probe.content_error = errno;
+	return probe;
+}
+
+static int
+open_to_append(const struct temp_file *file, mode_t mode)
+{
 	if (!file->takes_leases)
-		return append_and_undo(file->fd, st.st_size, size);
-	if ((st.st_mode & S_IWUSR) == 0)	/* as after `cp -p' of a read-only file to /dev/stdout */
+		return file->fd;
+	if ((mode & S_IWUSR) == 0)	/* as after `cp -p' of a read-only file to /dev/stdout */
 		fchmod(file->fd, S_IRUSR | S_IWUSR);
-	if ((writer = reopen(file->fd, O_WRONLY | O_APPEND)) == -1)
-		return errno;
-	error = append_and_undo(writer, st.st_size, size);
-	close(writer);
-	return error;
+	return reopen(file->fd, O_WRONLY | O_APPEND);
+}
+
+struct temp_file_probe
+temp_file_probe(const struct temp_file *file)
+{
+	struct temp_file_probe probe;
+	struct stat st;
+	int writer;
+
+	if (fstat(file->fd, &st) == -1 || (writer = open_to_append(file, st.st_mode)) == -1)
+		return (struct temp_file_probe){ .block_error = errno, .content_error = errno };
+	probe = append_and_undo(writer, st.st_size);
+	if (writer != file->fd)
+		close(writer);
+	return probe;
 }
 
 /* True if even a write that fails sets the modification time.  That is not so on ZFS, which overlayfs may hide. */

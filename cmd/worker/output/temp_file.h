@@ -13,6 +13,12 @@ struct temp_file {
 	bool	 takes_leases;	/* `fd' is then read-only, and temp_file_has_writer() works */
 };
 
+/* Each error is an errno value, or 0. */
+struct temp_file_probe {
+	int	 block_error;	/* the file cannot grow by TEMP_FILE_BLOCK */
+	int	 content_error;	/* its contents may be wrong: it takes no further byte, or the probe's bytes remain */
+};
+
 const char *temp_file_folder(void);
 /* Creates a file without a name, and sets its command's descriptor.  Neither is inherited.  False: see errno. */
 bool	temp_file_open(struct temp_file *file, int *writer);
@@ -20,11 +26,8 @@ void	temp_file_path(int fd, char path[TEMP_FILE_PATH]);	/* by which Linux finds 
 int64_t	temp_file_size(const struct temp_file *file);	/* -1: see errno */
 /* True if some process is known to have the file open for writing.  Only Linux tells, and not on every file system. */
 bool	temp_file_has_writer(const struct temp_file *file);
-/*
- * Tests whether the file can take `size' more bytes, up to TEMP_FILE_BLOCK, and leaves its contents as they were.
- * Returns 0 or an errno value.  The file's command must have ended.
- */
-int	temp_file_probe(const struct temp_file *file, size_t size);
+/* Appends a block to the file, and removes it again.  The file's command must have ended. */
+struct temp_file_probe temp_file_probe(const struct temp_file *file);
 /* True if it is known that nobody has tried to write to it.  An empty file may have had a write that failed. */
 bool	temp_file_is_untouched(const struct temp_file *file);
 /* For a running command and a full folder: true if it may have tried to write, and its last block has no room. */
