@@ -579,7 +579,7 @@ has_text() { # FIRST LAST
 	done
 }
 
-# shellcheck disable=SC2317 # called through $content
+# shellcheck disable=SC2317,SC2329 # called through $content
 @test "text is sent, however much of its rotated file looks random" {
 	record() { random_bytes "$1" | tr -d '\n' && echo; }
 	large_text() { record 1200 && seq 1000; }
