@@ -346,6 +346,7 @@ outlasts_timeouts() {
 
 # bats test_tags=harm
 @test "consumer timeouts use up no delivery limit of what a paused worker holds" {
+	limits_classic || skip "RabbitMQ 4.3 can lose the timer of a consumer timeout on an idle queue"
 	need_control ctl
 	be_impatient 4000 200
 	queue declare --queue-type quorum --delivery-limit 2 --arg x-expires=600000 "$queue"
@@ -359,6 +360,7 @@ outlasts_timeouts() {
 
 # bats test_tags=harm
 @test "consumer timeouts use up no delivery limit of what an unhealthy worker holds" {
+	limits_classic || skip "RabbitMQ 4.3 can lose the timer of a consumer timeout on an idle queue"
 	need_control ctl
 	be_impatient 4000 200
 	queue declare --queue-type quorum --delivery-limit 2 "$queue"
