@@ -73,6 +73,9 @@ function(add_bats_test file file_tags test_tags)
       list(APPEND filter !${tag})
     endif()
   endforeach()
+  if(newbroker IN_LIST tags AND NOT soak IN_LIST tags)
+    set(newbroker_tests ${newbroker_tests} ${name} PARENT_SCOPE)
+  endif()
   if(TEST ${name})
     return()
   endif()
@@ -124,6 +127,9 @@ foreach(file IN LISTS scenarios)
     endif()
   endforeach()
 endforeach()
+# This tag forms no tests of its own, so harness/run-bats picks its cases.
+list(REMOVE_DUPLICATES newbroker_tests)
+set_property(TEST ${newbroker_tests} APPEND PROPERTY LABELS newbroker)
 set_tests_properties(tools_guarantees.core tools_interop.core PROPERTIES COST 50000) # the longest of their tier
 # Its hundred cells have time limits, which the broker misses beside the starts of other brokers. It runs first, so
 # that no other test has to end before it.

@@ -33,9 +33,6 @@ all_there() { # N [FILE]
 	sort -un rest "${2:-/dev/null}" | cmp - <(seq "$1")
 }
 
-# Whether a return counts by itself: from 4.3 on basic.nack does not.
-counts_returns() { limits_classic; }
-
 @test "worker -c 1, whose command fails" {
 	send -q "$q" -H n=1 --message-id m1 task
 	for _ in $(seq $times); do
@@ -114,7 +111,7 @@ wear() { # BODY [OPTION...]
 }
 
 @test "what came back ten times is tried again where it is, and goes to the end of its queue as a copy" {
-	counts_returns || skip "here a return does not count"
+	limits_classic || skip "here a return does not count"
 	peer exchange "$q.in" topic '{"durable": true}'
 	peer bind "$q" "$q.in" a.b
 	send -e "$q.in" -r a.b --message-id m1 -H n=1 bad
@@ -132,7 +129,7 @@ wear() { # BODY [OPTION...]
 }
 
 @test "a copy that may not be made: the message goes back as it is, and is named, 75" {
-	counts_returns || skip "here a return does not count"
+	limits_classic || skip "here a return does not count"
 	need_control ctl
 	wear task --message-id m1
 	send -q "$q" fresh

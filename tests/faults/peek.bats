@@ -65,6 +65,7 @@ expect_all() {
 	sort -nu got | diff - <(seq 20)
 }
 
+# bats test_tags=newbroker
 @test "peeks at a full quorum queue save what they may drop" {
 	overfill --delivery-limit 2
 	for n in {1..5}; do
@@ -125,6 +126,7 @@ poison() { # OPTION...
 	seq 4 5 | send -l -q "$q"
 }
 
+# bats test_tags=newbroker
 @test "a peek, a dry run and a move stop after three closes without progress" {
 	for type in quorum classic; do
 		for command in "receive --peek -q" "move --dry-run -e amq.direct" "move --filter .=5 -e amq.direct"; do
@@ -137,6 +139,7 @@ poison() { # OPTION...
 	done
 }
 
+# bats test_tags=newbroker
 @test "the neighbours of a poison message reach a receiver and a worker" {
 	base=$q
 	for name in receive worker; do
@@ -152,6 +155,7 @@ poison() { # OPTION...
 	done
 }
 
+# bats test_tags=newbroker
 @test "the dead-letter queue of --setup is examined without a warning, unlike another of such a name" {
 	worker --setup -q "$q"
 	declare_queue "$q.old.dead" '{"x-queue-type": "quorum", "x-delivery-limit": 1000000}'

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 # receive whose reader stops for longer than the broker waits for acknowledgements, and whose disk is
 # full. The broker must be one's own.
-# bats file_tags=slow
+# bats file_tags=slow,newbroker
 
 # Assigned in broker.bash and by spawn.
 # shellcheck disable=SC2154

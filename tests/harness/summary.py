@@ -73,7 +73,7 @@ def print_costs(title, cost, tests):
 
 def main(record, command, *reports):
     tests = [test for report in reports for test in ElementTree.parse(report).iter("testcase")]
-    record_skipped(Path(record), [] if os.environ.get("RMQ_CASE") else tests)
+    record_skipped(Path(record), [] if os.environ.get("RMQ_CASE") or os.environ.get("RMQ_TAG") else tests)
     print_costs("elapsed time", lambda test: float(test.get("time")), tests)
     print_costs("CPU time of bats cases, without brokers", cpu_seconds, tests)
     counts, reasons = Counter(), Counter()

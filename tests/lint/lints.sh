@@ -85,6 +85,13 @@ for line in '[ -e a ] && [ -e b ]' '[[ -e a ]] && b' '! a' 'for a in b; do ! a; 
 	finds assertions.sh 'a.bats:2: a failure here is ignored' "$tmp/tests/a.bats"
 done
 
+for line in 'can_delay || skip old' 'if limits_classic; then a; fi' indirect; do
+	printf '%s\n' 'indirect() { be_impatient 1 1; }' '# bats test_tags=slow' '@test "a" {' "$line" '}' >"$tmp/tests/a.bats"
+	finds newbroker.sh 'a.bats:3: this case depends on RabbitMQ 4.3' "$tmp/tests/a.bats"
+	sed 's/=slow/&,newbroker/' "$tmp/tests/a.bats" >"$tmp/tests/b.bats"
+	sh "$here/newbroker.sh" "$tmp/tests/b.bats" || bad=1
+done
+
 mkdir "$tmp/tests/planted"
 cp "$here/../planted/run" "$tmp/tests/planted"
 printf '%s\n' 'promise: p' 'file: cmd/common/tool/a.c' 'old: f(*a)' 'new: 0' 'test: tests/a.bats' 'case: it' \

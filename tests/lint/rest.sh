@@ -5,7 +5,7 @@
 command -v bats > /dev/null || exit 77
 tmp=$(mktemp -d) || exit 71
 trap 'rm -rf "$tmp"' EXIT
-unset RMQ_CASE RMQ_SKIPPED
+unset RMQ_CASE RMQ_SKIPPED RMQ_TAG
 
 mkdir -p "$tmp/scripts" "$tmp/tests/helpers"
 cp scripts/test scripts/isolate.bash "$tmp/scripts/" && cp -R tests/harness "$tmp/tests/" && cd "$tmp" || exit
@@ -53,3 +53,10 @@ runs 'a b'
 runs e --wide --rest
 touch privileged
 runs 'c d f g' --rest
+
+# --newbroker runs only some cases of a test, so --rest must not take that test for complete.
+echo '# bats test_tags=newbroker' >> late.bats
+add_case late two true h
+echo 'set_tests_properties(late PROPERTIES LABELS "slow;newbroker")' >> CMakeLists.txt
+runs h --newbroker -R late
+runs 'g h' --rest -R late

@@ -345,6 +345,7 @@ has_stalled() {
 }
 
 # RabbitMQ 4.3 does not count what is given back.
+# bats test_tags=newbroker
 @test "what was held ten times goes to the end of its queue" {
 	queue declare --queue-type=quorum "$q-quorum"
 	publish_pika '' "$q-quorum" x

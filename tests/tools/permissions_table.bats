@@ -198,6 +198,7 @@ fails_twice() { # [OPTION...]
 	fails_twice
 }
 
+# bats test_tags=newbroker
 @test "worker since RabbitMQ 4.2.6, to find and count its retry queues" {
 	fill "$queue" 1
 	if restricts_lookups; then
@@ -267,6 +268,7 @@ count_keyed() { receive -q "$queue" -c "$1" -W 60 -J | grep -c "\"routing_key\":
 	await_depth 60 1 "$queue.dead"
 }
 
+# bats test_tags=newbroker
 @test "rpc-call --require-server since RabbitMQ 4.2.6" {
 	queue declare "$queue"
 	grant "$senders" "$row"
@@ -278,6 +280,7 @@ count_keyed() { receive -q "$queue" -c "$1" -W 60 -J | grep -c "\"routing_key\":
 	[ "$output" = call ]
 }
 
+# bats test_tags=newbroker
 @test "--delay or --at since RabbitMQ 4.2.6, to notice that the queue is missing" {
 	grant '--delay, --at' "$row"
 	as_user 67 send -q "$queue" --delay 1 -W 60 job

@@ -44,6 +44,7 @@ is_not_shown_empty() { # QUEUE MEMBER
 	soon finds refused 'no_consumer dead_letters_waiting'
 }
 
+# bats test_tags=newbroker
 @test "delayed retries are shown, and a policy decides their type" {
 	need_control ctl vhosts
 	can_delay || skip 'needs RabbitMQ 4.3'

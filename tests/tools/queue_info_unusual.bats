@@ -56,7 +56,7 @@ use_mock() { # STATE
 	done
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,newbroker
 @test "a consumer of a quorum queue exceeds its timeout, alone or beside one that works" {
 	can_delay || skip 'before RabbitMQ 4.3, the timeout closes the channel'
 	fill alone 10 --queue-type quorum --arg x-consumer-timeout=2000

@@ -13,15 +13,6 @@ setup() {
 	q=receive_peek_$BATS_TEST_NUMBER
 }
 
-# In quorum queues of these brokers each look is an attempt to deliver.
-counts_looks() {
-	/usr/bin/python3 - <<'EOF'
-import os, pika
-version = pika.BlockingConnection(pika.URLParameters(os.environ["AMQP_URL"]))._impl.server_properties["version"]
-raise SystemExit(tuple(map(int, version.split(".")[:2])) >= (4, 3))
-EOF
-}
-
 look() { receive -q "$q" --peek "$@"; }
 
 # What is to be seen, before and after all looks.
@@ -131,7 +122,7 @@ spawn_looker() { # MESSAGES
 
 # bats test_tags=slow
 @test "a quorum queue that counts looks: a warning, and a copy before the message is worn out" {
-	counts_looks || skip "this broker counts looks apart"
+	limits_classic || skip "this broker counts looks apart"
 	declare_queue "$q" '{"x-queue-type": "quorum"}'
 	send -q "$q" 1
 	[ "$(look)" = 1 ]
@@ -149,8 +140,9 @@ spawn_looker() { # MESSAGES
 	drains_to 1 1
 }
 
+# bats test_tags=newbroker
 @test "a quorum queue of today may be looked at for ever" {
-	! counts_looks || skip "this broker counts looks as attempts"
+	can_delay || skip "this broker counts looks as attempts"
 	declare_queue "$q" '{"x-queue-type": "quorum"}'
 	send -q "$q" 1
 	for _ in {1..25}; do [ "$(look 2>&1)" = 1 ]; done

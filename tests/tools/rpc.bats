@@ -230,7 +230,7 @@ for line in sys.stdin:
 	run -0 rpc-call -q "$q" --require-server request
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,newbroker
 @test "--require-server warns only a user who may not count the consumers" {
 	need_control ctl vhosts
 	serve 'cat'

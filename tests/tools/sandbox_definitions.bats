@@ -414,6 +414,7 @@ loads_shop() {
 	END
 }
 
+# bats test_tags=newbroker
 @test "a bound transient queue that the broker skips is named" {
 	type=classic
 	if declare_queue transient '{}' '{"durable": false}'; then
@@ -428,6 +429,7 @@ loads_shop() {
 	[ "$output" = "the broker skipped the queue 'q'; RabbitMQ 4.3, quorum queues and streams need \"durable\": true" ]
 }
 
+# bats test_tags=newbroker
 @test "the argument x-queue-master-locator is named where the broker refuses it" {
 	echo '{"queues": [{"name": "q", "arguments": {"x-queue-master-locator": "min-masters"}}]}' >in.json
 	if declare_queue located '{"x-queue-master-locator": "min-masters"}'; then

@@ -30,7 +30,6 @@ teardown() {
 }
 
 set_up() { # TYPE DELAY [SETUP-OPTION...]
-	[ "$1" != native ] || can_delay || skip "this broker does not delay what is rejected"
 	options=(-q "$queue" --retry-type "$1" --delays "$2" --hold 0 --attempts 3)
 	worker --setup "${options[@]}" "${@:3}"
 }
@@ -60,10 +59,13 @@ progress_stays_within() { # JOBS
 # bats test_tags=slow
 @test "--until-done waits for classic retry queues" { finishes_retries classic; }
 
-# bats test_tags=slow
-@test "--until-done waits for a queue that delays by itself" { finishes_retries native; }
+# bats test_tags=slow,newbroker
+@test "--until-done waits for a queue that delays by itself" {
+	can_delay || skip "this broker does not delay what is rejected"
+	finishes_retries native
+}
 
-# bats test_tags=slow
+# bats test_tags=slow,newbroker
 @test "three workers leave no job behind" {
 	for type in quorum classic native; do
 		[ $type != native ] || can_delay || continue
@@ -214,7 +216,7 @@ worker: stopped before all jobs were done" ]
 	never_returned limit
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,newbroker
 @test "--until-done waits for requeues that the queue delays" {
 	can_delay || skip "this broker does not delay what is requeued"
 	queue declare "$queue" --queue-type quorum --arg x-delayed-retry-type=all --arg x-delayed-retry-min:int=8000
@@ -228,7 +230,7 @@ worker: stopped before all jobs were done" ]
 	grep -q "^worker: [0-9]* requeued jobs\? did not return to queue '$queue' yet; waiting up to 200 s" w.err
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,newbroker
 @test "--until-done waits for the delayed requeues of a connection that the broker has closed" {
 	can_delay || skip "this broker does not delay what is requeued"
 	need_control ctl vhosts
@@ -358,8 +360,9 @@ worker: stopped before all jobs were done" ]
 	[ "$(sort log)" = $'flaky1\nflaky2' ]
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,newbroker
 @test "a long wait for delayed jobs that cannot be counted is announced" {
+	can_delay || skip "this broker does not delay what is rejected"
 	set_up native 1m
 	spawn w worker "${options[@]}" --until-done ./job
 	await_log "^worker: cannot count the delayed jobs of queue '$queue'; waiting [0-9]* s for any that return$" w.err

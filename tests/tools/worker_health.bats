@@ -321,7 +321,7 @@ keeps_queue() { # OPTION...
 	run -1 grep 'count":[1-9]' ./*.out
 }
 
-# bats test_tags=harm
+# bats test_tags=harm,newbroker
 @test "a consumer timeout during an outage is not blamed on the job" {
 	need_control ctl
 	be_impatient 7000 200 # well above the 2 s between checks, so that no timeout meets a running job

@@ -47,6 +47,7 @@ dead() { peer get-json "$queue.dead" 1; }
 	[[ $output == "worker: --retry-type=stream: must be quorum, classic or native"* ]]
 }
 
+# bats test_tags=newbroker
 @test "attempts are counted by the queue, which keeps its only copy, and the last one goes to the dead" {
 	set_up
 	run -1 peer depth "$queue.retry.200ms"
@@ -64,6 +65,7 @@ bad 3" ]
 	[ "$(depth "$queue")" -eq 0 ]
 }
 
+# bats test_tags=newbroker
 @test "a bad message does not stop the others, and is not lost when workers are killed over it" {
 	set_up
 	send -q "$queue" bad
