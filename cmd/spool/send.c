@@ -126,11 +126,16 @@ deadline(const struct sending *s)
 	return MAX(s->deadline, p.uploaded_at + s->f->limit) + (*s->link.blocked == '\0' ? p.allowance_ms : 0);
 }
 
-/* After a signal, only confirms on the current connection are worth waiting for. */
+/*
+ * After a signal, only confirms on the current connection are worth waiting for.  The first connection may carry
+ * messages before it is ready, so it counts as lost only after it was up.
+ */
 static bool
 is_expired(const struct sending *s)
 {
-	if (s->f->sig != 0 && (rmq_counts(s->mq).in_doubt == 0 || *rmq_trouble(s->mq) != '\0'))
+	bool lost = s->link.was_up && *rmq_trouble(s->mq) != '\0';
+
+	if (s->f->sig != 0 && (rmq_counts(s->mq).in_doubt == 0 || lost))
 		return true;
 	return s->deadline >= 0 && rmq_now() >= deadline(s);
 }
