@@ -12,6 +12,7 @@
 
 #include "follow/fileset.h"
 #include "follow/pattern.h"
+#include "tool/disk.h"
 #include "tool/tool.h"
 
 enum { MAX_LINKS = 40 };
@@ -102,7 +103,7 @@ add_file(struct search *s, struct listing_entry e, const char *path)
 		return e.kind == LISTING_LIVE;
 	}
 	if (S_ISLNK(st.st_mode) && s->listing->is_glob && stat(path, &st) == -1)
-		return true;
+		return !disk_is_failure(errno);
 	e.info = logfile_info(&st);
 	if (!S_ISREG(st.st_mode) || (e.kind != LISTING_LIVE && e.info.mtime_ns <= s->horizon_ns) ||
 	    is_excluded(s->set, &e.info))
@@ -219,7 +220,9 @@ visit_match(struct search *s, const char *path, const char *pattern)
 		return !matches_file(text, name) || add_file(s, listing_classify_member(name), path);
 	if (fnmatch(text, name, FNM_PERIOD) != 0 || strcmp(name, ".") == 0 || strcmp(name, "..") == 0)
 		return true;
-	if (stat(path, &st) == -1 || !S_ISDIR(st.st_mode) || snprintf(text, sizeof text, "%s/", path) >= PATH_MAX)
+	if (stat(path, &st) == -1)
+		return !disk_is_failure(errno);
+	if (!S_ISDIR(st.st_mode) || snprintf(text, sizeof text, "%s/", path) >= PATH_MAX)
 		return true;
 	return list_matches(s, text, pattern + len + 1);
 }

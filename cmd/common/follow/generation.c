@@ -76,6 +76,8 @@ read_compressed(struct generation *g, char *buffer, size_t len)
 	if (n == 0 || (n == -1 && error == EBADMSG)) {
 		g->exhausted = true;
 		logfile_end_stream(file);
+	} else if (n == -1 && error == ESTALE) {	/* A stale handle never recovers, but a scan opens the name. */
+		logfile_close(file);
 	}
 	errno = error;
 	return n;

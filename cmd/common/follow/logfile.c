@@ -235,6 +235,8 @@ read_stream(struct logfile *file, void *buffer, size_t len)
 
 	/* The error is saved at once, because zlib 1.3.2 reports a truncated file only until the next read. */
 	gzip_api()->error(file->stream, &code);
+	if (code == Z_ERRNO && file->stream_error != Z_ERRNO)
+		file->stream_errno = errno;
 	if (code != Z_OK)
 		file->stream_error = code;
 	if (n > 0) {
@@ -243,7 +245,9 @@ read_stream(struct logfile *file, void *buffer, size_t len)
 	}
 	if (file->stream_error == Z_OK)
 		return 0;
-	if (file->stream_error != Z_ERRNO)
+	if (file->stream_error == Z_ERRNO)
+		errno = file->stream_errno;
+	else
 		errno = file->stream_error == Z_MEM_ERROR ? ENOMEM : EBADMSG;
 	return -1;
 }

@@ -31,6 +31,7 @@ struct logfile {
 	uint64_t	 stream_offset;
 	bool		 verified;	/* logfile_verify() has accepted the gzip checksums */
 	int		 stream_error;	/* a zlib error, reported once the data before it has been read */
+	int		 stream_errno;	/* the cause of a Z_ERRNO, which zlib does not keep */
 };
 
 struct file_info logfile_info(const struct stat *st);
