@@ -135,6 +135,7 @@ struct move_target *
 discard_open(const struct move_plan *plan)
 {
 	const char *name = plan->file;
+	enum save_ending ending;
 	struct archive *a;
 	struct stat st;
 	int fd;
@@ -142,16 +143,16 @@ discard_open(const struct move_plan *plan)
 	if (name == NULL)
 		return target_new(sizeof(struct move_target), &drop_ops, plan, "discarded");
 	fd = trust_open(name, O_WRONLY | O_CREAT | O_APPEND, 0600);
-	if (fd == -1)
+	if (fd == -1 || fstat(fd, &st) == -1)
 		tool_fail(EX_CANTCREAT, "cannot write file '%s': %s", name, strerror(errno));
-	if (fstat(fd, &st) == -1 || !S_ISREG(st.st_mode))
+	if (!S_ISREG(st.st_mode))
 		tool_fail(EX_CANTCREAT, "cannot keep messages in '%s': it is not a regular file", name);
-	if (disk_sync_name(name) == DISK_FAILED)
+	if (disk_sync_name(name) == DISK_FAILED || (ending = save_check_ending(name, '\n')) == SAVE_UNKNOWN)
 		tool_fail(EX_IOERR, "cannot write file '%s': %s", name, strerror(errno));
 	a = target_new(sizeof *a, &archive_ops, plan, "discarded");
 	output_open(&a->file, fd, true, group(plan));
 	output_guard(&a->file);
-	if (save_is_cut(name, '\n'))
+	if (ending == SAVE_CUT)
 		output_add(&a->file, "\n", 1);
 	return &a->target;
 }

@@ -217,7 +217,7 @@ rpc_reject_unsent(struct rpc_run *run)
 
 	if (run->requests.gapless)
 		return input_peek(run->in, NULL) != INPUT_END && run->in->end < input_size(run->in);
-	if (fstat(run->in->fd, &st) == 0 && S_ISREG(st.st_mode))
+	if (fstat(run->in->fd, &st) == -1 || S_ISREG(st.st_mode))	/* Only a file system can fail to answer. */
 		return reject_rest_of_file(run);
 	return reject_read_lines(run);
 }

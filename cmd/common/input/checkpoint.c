@@ -135,7 +135,7 @@ has_same_content(struct checkpoint *c, const struct saved *s)
 		return true;
 	if (!checksum_extend(&c->checksum, c->in->fd, offset))
 		fail_to_read(c->in);
-	return s->crc == NULL || strtoul(s->crc, NULL, 16) == c->checksum.crc;
+	return c->checksum.len == offset && (s->crc == NULL || strtoul(s->crc, NULL, 16) == c->checksum.crc);
 }
 
 static _Noreturn void
@@ -161,11 +161,12 @@ check_file(struct checkpoint *c, const struct saved *s, const struct stat *st)
 
 /*
  * Continues the checksum up to a new offset.  The input has usually read further, so the file is summed up to there as
- * well.  Fails with ESTALE if the result differs from the input's, as the file then lacks the bytes that were sent.
+ * well.  If the result differs from the input's, the file lacks the bytes that were sent.
  */
 static bool
-advance_checksum(const struct input *in, struct checksum *sum, uint64_t offset)
+advance_checksum(struct checkpoint *c, struct checksum *sum, uint64_t offset)
 {
+	const struct input *in = c->in;
 	struct checksum as_read = input_checksum(in), in_file;
 
 	if (offset > CHECKSUM_MAX_LEN)
@@ -175,8 +176,8 @@ advance_checksum(const struct input *in, struct checksum *sum, uint64_t offset)
 	in_file = *sum;
 	if (!checksum_extend(&in_file, in->fd, as_read.len))
 		return false;
-	errno = ESTALE;
-	return in_file.crc == as_read.crc;
+	c->overwritten = in_file.len < as_read.len || in_file.crc != as_read.crc;
+	return !c->overwritten;
 }
 
 /* Returns the members that not every checkpoint has, each with a blank before it and a comma after it. */
@@ -220,19 +221,18 @@ checkpoint_save(struct checkpoint *c, struct input_position position, uint64_t r
 	struct checksum sum = c->checksum;
 	struct stat st;
 
+	c->overwritten = false;
 	if (fstat(c->in->fd, &st) == -1)
 		return false;
-	if ((uint64_t)st.st_size < offset) {
-		errno = ESTALE;
+	c->overwritten = (uint64_t)st.st_size < offset;
+	if (c->overwritten)
 		return false;
-	}
 	if (!read_hex(c->in, st.st_size < HEAD ? (size_t)st.st_size : HEAD, 0, head) ||
-	    !read_hex(c->in, tail_len, offset - tail_len, tail) || !advance_checksum(c->in, &sum, offset))
+	    !read_hex(c->in, tail_len, offset - tail_len, tail) || !advance_checksum(c, &sum, offset))
 		return false;
-	if (strncmp(head, c->head, strlen(c->head)) != 0) {	/* it was written anew */
-		errno = ESTALE;
+	c->overwritten = strncmp(head, c->head, strlen(c->head)) != 0;
+	if (c->overwritten)
 		return false;
-	}
 	strlcpy(c->head, head, sizeof c->head);
 	sync_input(c, (uint64_t)st.st_size);
 	snprintf(text, sizeof text, "{\"%s\": 1, \"device\": %jd, \"inode\": %jd, \"size\": %jd, "
@@ -292,13 +292,15 @@ checkpoint_open(struct checkpoint *c, enum checkpoint_kind kind, const char *pat
 	*c = (struct checkpoint){ .kind = kind, .in = in, .saved_at = rmq_now() };
 	if (path == NULL)
 		return;
-	if (in->whole || in->fd <= STDIN_FILENO || fstat(in->fd, &st) == -1 || !S_ISREG(st.st_mode))
+	if (in->fd > STDIN_FILENO && fstat(in->fd, &st) == -1)
+		fail_to_read(in);
+	if (in->whole || in->fd <= STDIN_FILENO || !S_ISREG(st.st_mode))
 		tool_usage("--checkpoint needs --file with a regular file%s",
 		    kind == CHECKPOINT_SENDER ? ", and one of -l, -0, -D or -J" : "");
 	if ((json = load(c, path, in->name)) != NULL)
 		resume(c, json, &st, in);
 	else if (!checkpoint_save(c, input_position(in), 0))
-		tool_fail(EX_CANTCREAT, "cannot write checkpoint '%s': %s", path, strerror(errno));
+		tool_fail(EX_CANTCREAT, "%s", checkpoint_strerror(c, errno));
 	json_decref(json);
 	if (c->offset <= CHECKSUM_MAX_LEN)
 		input_start_checksum(in, c->checksum);
@@ -330,7 +332,7 @@ checkpoint_strerror(const struct checkpoint *c, int error)
 {
 	static char why[1024];
 
-	if (error == ESTALE && c->in != NULL)
+	if (c->overwritten)
 		snprintf(why, sizeof why,
 		    "cannot continue reading '%s': the file was overwritten while it was being read", c->in->name);
 	else

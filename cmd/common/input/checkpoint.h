@@ -30,14 +30,15 @@ struct checkpoint {
 	uint64_t	 synced_size;	/* of the input, at this run's last sync of it */
 	uint64_t	 failed;	/* a batch's rejected lines, of all runs; its owner counts them */
 	bool		 resumed;	/* the input continues where an earlier run stopped */
+	bool		 overwritten;	/* the last save failed because the input lacks the bytes that were sent */
 	int64_t		 saved_at;
 	char		 head[2 * CHECKPOINT_HEAD + 1];	/* of the file as it is read, hexadecimal */
 	char		 reply_queue[CHECKPOINT_UUID_LEN + 1];	/* a UUID, or "" */
 };
 
 /*
- * Lets the input go on where the checkpoint says; makes one that says "at the beginning" if there is none. Exits 64, 73
- * or 78 with a message if that cannot be.
+ * Lets the input go on where the checkpoint says; makes one that says "at the beginning" if there is none. Exits 64,
+ * 73, 74 or 78 with a message if that cannot be.
  */
 void	checkpoint_open(struct checkpoint *c, enum checkpoint_kind kind, const char *path, struct input *in);
 /* For a sender that reads and writes the content itself, as for a followed log.  Returns as state_open() does. */

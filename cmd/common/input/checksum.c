@@ -3,7 +3,6 @@
 
 #include <sys/param.h>
 
-#include <errno.h>
 #include <unistd.h>
 
 #include "input/checksum.h"
@@ -26,10 +25,8 @@ checksum_extend(struct checksum *sum, int fd, uint64_t end)
 	while (sum->len < end) {
 		ssize_t n = pread(fd, block, (size_t)MIN(end - sum->len, sizeof block), (off_t)sum->len);
 
-		if (n == 0)
-			errno = ESTALE;
 		if (n <= 0)
-			return false;
+			return n == 0;
 		checksum_add(sum, (struct rmq_bytes){ (size_t)n, block });
 	}
 	return true;

@@ -15,7 +15,7 @@ struct checksum {
 };
 
 void	checksum_add(struct checksum *sum, struct rmq_bytes bytes);
-/* Adds the file's bytes from .len up to `end'.  Returns false and sets errno, to ESTALE if the file is shorter. */
+/* Adds the file's bytes from .len up to `end', or all that it has.  Returns false and sets errno if a read fails. */
 bool	checksum_extend(struct checksum *sum, int fd, uint64_t end);
 
 #endif

@@ -20,7 +20,7 @@ has_standard_input(void)
 {
 	struct stat st;
 
-	return fstat(STDIN_FILENO, &st) == 0 && !S_ISCHR(st.st_mode);
+	return fstat(STDIN_FILENO, &st) == -1 || !S_ISCHR(st.st_mode);
 }
 
 /* Appends an option and its quoted value to the line, unless the value is NULL.  Returns 1 if it did, else 0. */

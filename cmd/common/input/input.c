@@ -508,7 +508,9 @@ input_size(const struct input *in)
 {
 	struct stat st;
 
-	return fstat(in->fd, &st) == 0 && S_ISREG(st.st_mode) ? (uint64_t)st.st_size : 0;
+	if (fstat(in->fd, &st) == -1)
+		return in->fd == -1 ? 0 : UINT64_MAX;
+	return S_ISREG(st.st_mode) ? (uint64_t)st.st_size : 0;
 }
 
 void

@@ -110,7 +110,8 @@ void	input_read_from(struct input *in, int fd, size_t size);	/* the same; at mos
 /* For a caller that reads by itself, and sets .buffer.len, .at_end or .error: INPUT_READ_SIZE bytes, or NULL. */
 char	*input_reserve(struct input *in);
 void	input_await(struct input *);	/* the same, and waits even if the descriptor does not block */
-uint64_t input_size(const struct input *);	/* bytes in all; 0: it is no regular file */
+/* Bytes in all; 0: it is no regular file; UINT64_MAX: its file system has failed, so no offset counts as the end. */
+uint64_t input_size(const struct input *);
 void	input_close(struct input *);
 
 #endif

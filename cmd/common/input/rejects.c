@@ -105,14 +105,20 @@ static bool
 begin(struct rejects *r)
 {
 	const unsigned char *delimiter = r->delimiter.data;
-	bool cut = !r->begun && r->delimiter.len > 0 && save_is_cut(r->file.path, delimiter[r->delimiter.len - 1]);
+	enum save_ending ending = SAVE_WHOLE;
 
+	if (!r->begun && r->delimiter.len > 0)
+		ending = save_check_ending(r->file.path, delimiter[r->delimiter.len - 1]);
+	if (ending == SAVE_UNKNOWN) {
+		r->write_error = errno;
+		return false;
+	}
 	if (!r->begun && r->file.follows && disk_sync_name(r->file.path) == DISK_FAILED)
 		r->error = errno;
 	if (!r->file.follows)	/* a descriptor may lack O_APPEND */
 		(void)lseek(r->file.fd, 0, SEEK_END);
 	r->begun = true;
-	return !cut || write_all(r, r->delimiter.data, r->delimiter.len);
+	return ending == SAVE_WHOLE || write_all(r, r->delimiter.data, r->delimiter.len);
 }
 
 bool

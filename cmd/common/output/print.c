@@ -132,14 +132,25 @@ end_old_record(struct output *out)
 	output_end(out, 0);
 }
 
+static _Noreturn void
+fail_to_read(const char *path)
+{
+	tool_fail(EX_IOERR, "cannot read '%s': %s", path, strerror(errno));
+}
+
 void
 print_end_cut_record(struct output *out, const char *path)
 {
 	int last = record_end();
+	enum save_ending ending;
 
 	if (out->added > 0)	/* print_open() has ended it */
 		return;
-	if ((terminator != NOTHING || last == '\n' || last == '\0') && save_is_cut(path, last))
+	if (terminator == NOTHING && last != '\n' && last != '\0')
+		return;
+	if ((ending = save_check_ending(path, last)) == SAVE_UNKNOWN)
+		fail_to_read(path);
+	if (ending == SAVE_CUT)
 		end_old_record(out);
 }
 
@@ -147,8 +158,12 @@ print_end_cut_record(struct output *out, const char *path)
 static void
 open_stdout(struct output *out, bool sync, unsigned group)
 {
+	int last = -1;
+
 	output_open(out, STDOUT_FILENO, sync, group);
-	if (out->appends && record_end() == '\n' && save_last_byte("/dev/stdout") == '\0')
+	if (out->appends && record_end() == '\n' && !save_last_byte("/dev/stdout", &last))
+		fail_to_read("/dev/stdout");
+	if (last == '\0')
 		end_old_record(out);
 }
 

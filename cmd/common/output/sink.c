@@ -36,7 +36,8 @@ sink_open(struct output *out)
 	struct stat st = { 0 };
 	int own;
 
-	(void)fstat(out->fd, &st);
+	if (fstat(out->fd, &st) == -1)	/* Only a file system can fail to answer, and a file needs the most care. */
+		st.st_mode = S_IFREG;
 	out->reader.is_socket = st.st_mode == (S_IFSOCK | S_IWUSR);	/* as ksh93 makes them for a pipeline */
 	out->pipe = S_ISFIFO(st.st_mode) || out->reader.is_socket;
 	out->appends = S_ISREG(st.st_mode) && (fcntl(out->fd, F_GETFL) & O_APPEND) != 0;

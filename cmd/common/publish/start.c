@@ -3,6 +3,7 @@
 
 #include <sys/stat.h>
 
+#include <errno.h>
 #include <signal.h>
 #include <unistd.h>
 
@@ -133,7 +134,7 @@ if_missing(const char *path)
 {
 	struct stat st;
 
-	return path != NULL && lstat(path, &st) == -1 ? path : NULL;
+	return path != NULL && lstat(path, &st) == -1 && errno == ENOENT ? path : NULL;
 }
 
 static void

@@ -62,3 +62,10 @@ disk_flush(int fd)
 {
 	return (fd = dup(fd)) == -1 || close(fd) == 0;
 }
+
+bool
+disk_is_failure(int error)
+{
+	return error == EIO || error == ESTALE || error == ETIMEDOUT || error == ENOTCONN || error == ENOMEM ||
+	    error == EMFILE || error == ENFILE;
+}

@@ -14,5 +14,7 @@ enum disk_result disk_sync_name(const char *path);	/* syncs the directory before
 enum disk_result disk_lock(int fd, int kind);		/* LOCK_EX or LOCK_SH; never waits */
 /* Closes a duplicate of fd, because some mounts store data only at a close.  Returns false if that close fails. */
 bool	disk_flush(int fd);
+/* Whether an errno value reports a failure of the system, and so does not tell that a file is missing or forbidden. */
+bool	disk_is_failure(int error);
 
 #endif

@@ -33,7 +33,10 @@ named_is_file(const char *path, const struct stat *file)
 {
 	struct stat named;
 
-	return stat(path, &named) == 0 && is_same(&named, file);
+	if (stat(path, &named) == -1)
+		return false;
+	errno = ENOENT;
+	return is_same(&named, file);
 }
 
 bool
@@ -158,7 +161,15 @@ named_open(struct named_file *f, const char *path, int flags, mode_t mode)
 	*f = (struct named_file){ .fd = -1, .mode = mode, .retry_at = -1, .give_up_at = -1 };
 	if (!trust_find(path, f->path) || (f->fd = trust_open_resolved(f->path, APPEND | O_CREAT | flags, mode)) == -1)
 		return false;
-	f->follows = fstat(f->fd, &f->identity) == 0 && S_ISREG(f->identity.st_mode) && !trust_is_descriptor(f->path);
+	if (fstat(f->fd, &f->identity) == -1) {
+		int error = errno;
+
+		close(f->fd);
+		f->fd = -1;
+		errno = error;
+		return false;
+	}
+	f->follows = S_ISREG(f->identity.st_mode) && !trust_is_descriptor(f->path);
 	if (strchr(f->path, '/') == NULL || !resolve_directory(f->path, f->directory))
 		f->directory[0] = '\0';
 	return true;
@@ -183,7 +194,9 @@ replace_descriptor(struct named_file *f, int flags)
 	(void)fstat(f->fd, &f->identity);
 	if ((fd = trust_open_resolved(f->path, flags, (f->identity.st_mode & f->mode) | S_IWUSR)) == -1)
 		return errno;
-	if (fstat(fd, &st) == 0 && S_ISREG(st.st_mode) && dup2(fd, f->fd) != -1) {
+	if (fstat(fd, &st) == -1) {
+		error = errno;
+	} else if (S_ISREG(st.st_mode) && dup2(fd, f->fd) != -1) {
 		(void)fcntl(f->fd, F_SETFD, FD_CLOEXEC);
 		close_reader(&f->identity);
 		f->identity = st;

@@ -14,6 +14,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+/* If these two return false, errno is ENOENT for a missing or different file, and otherwise that of stat(2). */
 bool	named_is_file(const char *path, const struct stat *file);
 bool	named_is_open(const char *path, int fd);
 bool	named_is_linked(int fd);	/* whether fd is a regular file that has not been deleted */

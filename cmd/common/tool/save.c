@@ -2,6 +2,7 @@
 /* See save.h. */
 
 #include <sys/file.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 
 #include <errno.h>
@@ -158,30 +159,35 @@ save_locked(const char *path, const char *text, mode_t mode)
 	return append_to(real, text);
 }
 
-int
-save_last_byte(const char *path)
+bool
+save_last_byte(const char *path, int *last)
 {
+	char end[4];	/* one byte more than a byte order mark, which alone is no record */
 	struct stat st;
-	unsigned char last = 0;
-	char head[3];
-	bool found;
+	ssize_t n;
 	int fd;
 
-	if (stat(path, &st) == -1 || !S_ISREG(st.st_mode) || (fd = named_reader(path)) == -1)
-		return -1;
-	found = st.st_size > 0 && pread(fd, &last, 1, st.st_size - 1) == 1;
-	if (st.st_size == sizeof head && pread(fd, head, sizeof head, 0) == sizeof head &&
-	    encoding_bom_length(head, sizeof head) > 0)
-		found = false;	/* a byte order mark alone is no record */
-	return found ? last : -1;
+	*last = -1;
+	if (stat(path, &st) == -1)
+		return !disk_is_failure(errno);
+	if (!S_ISREG(st.st_mode) || st.st_size == 0)
+		return true;
+	if ((fd = named_reader(path)) == -1 ||
+	    (n = pread(fd, end, sizeof end, MAX(0, st.st_size - (off_t)sizeof end))) == -1)
+		return !disk_is_failure(errno);
+	if ((size_t)n > encoding_bom_length(end, (size_t)n))
+		*last = (unsigned char)end[n - 1];
+	return true;
 }
 
-bool
-save_is_cut(const char *path, int delimiter)
+enum save_ending
+save_check_ending(const char *path, int delimiter)
 {
-	int last = save_last_byte(path);
+	int last;
 
-	return last != -1 && last != (unsigned char)delimiter;
+	if (!save_last_byte(path, &last))
+		return SAVE_UNKNOWN;
+	return last == -1 || last == (unsigned char)delimiter ? SAVE_WHOLE : SAVE_CUT;
 }
 
 bool

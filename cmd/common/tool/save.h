@@ -20,9 +20,11 @@ bool	save_file(const char *path, const char *text, mode_t);
  * had the name.
  */
 int	save_locked(const char *path, const char *text, mode_t);
-/* Does a file that is there end with half a record, as after a power failure? */
-bool	save_is_cut(const char *path, int delimiter);
-int	save_last_byte(const char *path);	/* -1 if it is no readable regular file, or has no records */
+/* Whether a file ends with half a record, as after a power failure.  SAVE_UNKNOWN: the system failed; see errno. */
+enum save_ending { SAVE_WHOLE, SAVE_CUT, SAVE_UNKNOWN };
+enum save_ending save_check_ending(const char *path, int delimiter);
+/* Stores that byte, or -1 if it is no readable regular file or has no records.  False: the system failed; see errno. */
+bool	save_last_byte(const char *path, int *last);
 /* Syncs the directory of a file that is in place.  Only warns of a failure, once, as a retry would duplicate. */
 void	save_name(const char *path);
 /* Creates a private directory unless the name exists, and syncs it like save_name().  Sets errno on failure. */

@@ -92,11 +92,16 @@ skip_bom(const struct state *s)
 	(void)lseek(s->fd, (off_t)encoding_bom_length(start, (size_t)n), SEEK_SET);
 }
 
-/* json_loadfd() would make a system call for each byte. */
+/* json_loadfd() would make a system call for each byte, and take a failed read for the end of the file. */
 static size_t
-read_block(void *buffer, size_t size, void *fd)
+read_block(void *buffer, size_t size, void *state)
 {
-	return (size_t)read(*(int *)fd, buffer, size);
+	const struct state *s = state;
+	ssize_t n = read(s->fd, buffer, size);
+
+	if (n == -1)
+		state_refuse(s, "%s", strerror(errno));
+	return (size_t)n;
 }
 
 json_t *
@@ -109,7 +114,7 @@ state_open(struct state *s, const char *path, const char *what)
 	*s = (struct state){ .path = path, .what = what };
 	take(s, &st);
 	skip_bom(s);
-	json = json_load_callback(read_block, &s->fd, JSON_REJECT_DUPLICATES, &e);
+	json = json_load_callback(read_block, s, JSON_REJECT_DUPLICATES, &e);
 	if (json == NULL && st.st_size > 0)
 		state_refuse(s, "the checkpoint is damaged: %s", e.text);
 	return json;

@@ -211,7 +211,7 @@ joblog_open(struct joblog *log, const char *path, bool json, char *const *argv)
 	if (named_open(&log->file, path, O_NONBLOCK, 0666) && (size_of(log) > 0 || add_header(log))) {
 		log->terminal = isatty(log->file.fd);
 		/* A power cut can leave an unfinished line.  If it cannot be ended now, put() tries again. */
-		log->torn = log->file.follows && save_is_cut(log->file.path, '\n');
+		log->torn = log->file.follows && save_check_ending(log->file.path, '\n') == SAVE_CUT;
 		(void)mend(log);
 		return true;
 	}

@@ -111,7 +111,8 @@ take(struct once *o)
 	if (disk_lock(o->fd, LOCK_EX) == DISK_DONE) {
 		if (named_is_open(o->path, o->fd))
 			return true;
-		errno = EWOULDBLOCK;
+		if (errno == ENOENT)
+			errno = EWOULDBLOCK;
 	}
 	error = errno;
 	close(o->fd);
@@ -173,9 +174,11 @@ append(struct once *o)
 bool
 once_sync(struct once *o)
 {
-	if (!o->moved && (o->moved = !named_is_open(o->path, o->fd)))
+	if (!o->moved && !named_is_open(o->path, o->fd) && !disk_is_failure(errno)) {
+		o->moved = true;
 		tool_warn("warning: the --once file '%s' was deleted or replaced, so the next worker will not know "
 		    "which jobs this one has done", o->path);
+	}
 	if (o->error == 0 && !(o->stale ? renew(o) : append(o)))
 		o->error = errno;
 	o->fresh.len = 0;
