@@ -5,6 +5,12 @@
 
 #include <rmq_session.h>
 
+/*
+ * The argument that sets the acknowledgement timeout of a quorum queue's consumer, since RabbitMQ 4.3:
+ * https://www.rabbitmq.com/docs/consumers#acknowledgement-timeout
+ */
+#define RMQ_CONSUMER_TIMEOUT "x-consumer-timeout"
+
 struct rmq_consumer {
 	const char	*queue;			/* NULL for the session's server-named queue */
 	uint16_t	 prefetch;		/* 0: no limit; https://www.rabbitmq.com/docs/consumer-prefetch */

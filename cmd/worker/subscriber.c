@@ -14,12 +14,6 @@
 #include "worker/report.h"
 #include "worker/worker.h"
 
-/*
- * Sets the acknowledgement timeout of a quorum queue's consumer, since RabbitMQ 4.3:
- * https://www.rabbitmq.com/docs/consumers#acknowledgement-timeout
- */
-#define TIMEOUT_ARGUMENT "x-consumer-timeout"
-
 enum { MARGIN_MS = 60 * 1000, MAX_HELD_RETRIES = 256 };
 
 /*
@@ -47,18 +41,18 @@ describe_consumer(const struct worker *w, size_t i, struct rmq_table *arguments)
 {
 	const struct worker_queue *q = &w->queues[i];
 	bool timed = policy_options.job_timeout > 0 && !q->temporary && version_reaches(w->mq, 4, 3) &&
-	    !headers_have(consumer_arguments, TIMEOUT_ARGUMENT);
+	    !headers_have(consumer_arguments, RMQ_CONSUMER_TIMEOUT);
 	struct rmq_error error = { 0 };
 
-	if (arguments == NULL || (timed &&
-	    !rmq_table_set_integer(arguments, TIMEOUT_ARGUMENT, RMQ_INT64, consumer_timeout(&w->admission), &error)))
+	if (arguments == NULL || (timed && !rmq_table_set_integer(arguments, RMQ_CONSUMER_TIMEOUT, RMQ_INT64,
+	    consumer_timeout(&w->admission), &error)))
 		tool_fail(EX_OSERR, "cannot subscribe: out of memory");
 	if ((declare_options.how < DECLARE_PASSIVE || w->finish.mode != FINISH_NEVER) &&
 	    !rmq_table_has(arguments, STREAM_OFFSET))
 		arguments_suggest_number(arguments, "x-priority", 0);
 	return (struct rmq_consumer){ .queue = q->temporary ? NULL : q->name, .arguments = arguments,
-	    .prefetch = (uint16_t)admission_prefetch(&w->admission, i), .optional = timed ? TIMEOUT_ARGUMENT : NULL,
-	    .probe_optional = w->nqueues > 1 };
+	    .prefetch = (uint16_t)admission_prefetch(&w->admission, i),
+	    .optional = timed ? RMQ_CONSUMER_TIMEOUT : NULL, .probe_optional = w->nqueues > 1 };
 }
 
 const char *

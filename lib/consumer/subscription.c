@@ -90,11 +90,28 @@ set_offset(struct rmq_table *arguments, const struct subscription *s)
 }
 
 void
+subscription_waive_timeout(struct subscription *s, bool waived)
+{
+	s->waives_timeout = waived;
+}
+
+/* INT32_MAX is 24 days.  With INT64_MAX the queue crashes, and does so again after a restart. */
+static bool
+set_timeout(struct rmq_table *arguments, const struct subscription *s)
+{
+	struct rmq_error e = { 0 };
+
+	if (!s->waives_timeout || s->probe || rmq_table_has(arguments, RMQ_CONSUMER_TIMEOUT))
+		return true;
+	return rmq_table_set_integer(arguments, RMQ_CONSUMER_TIMEOUT, RMQ_INT64, INT32_MAX, &e);
+}
+
+void
 subscription_send(struct subscription *s, const struct consumer_host *host, struct consumer *sender, uint16_t prefetch)
 {
 	struct rmq_table *arguments = rmq_table_copy(s->arguments);
 
-	if (arguments == NULL || !set_offset(arguments, s))
+	if (arguments == NULL || !set_offset(arguments, s) || !set_timeout(arguments, s))
 		host->no_memory(host->mq);
 	else if (host->request(host->mq, AMQP_BASIC_QOS_METHOD, &(amqp_basic_qos_t){ .prefetch_count = prefetch },
 	    sender))

@@ -24,6 +24,7 @@ struct subscription {
 	const char	*optional;		/* an argument that is dropped if the queue refuses it, or NULL */
 	bool		 no_ack, exclusive;
 	bool		 probe;			/* the next basic.consume has an offset only to test the queue's type */
+	bool		 waives_timeout;	/* see subscription_waive_timeout() */
 	bool		 has_offset;		/* "offset" is set, and overrides x-stream-offset in the arguments */
 	uint64_t	 offset;
 	unsigned	 number;		/* the consumer's number in the session */
@@ -36,6 +37,11 @@ bool	subscription_init(struct subscription *s, const struct rmq_consumer *config
 void	subscription_free(struct subscription *s);
 const char *subscription_queue(const struct subscription *s, const struct consumer_host *host);
 void	subscription_read_from(struct subscription *s, uint64_t offset);
+/*
+ * Sets whether to ask for a consumer timeout that no run reaches, unless the arguments have one.  Only for a quorum
+ * queue: RabbitMQ 4.3 refuses the argument for the other types, and older versions ignore it.
+ */
+void	subscription_waive_timeout(struct subscription *s, bool waived);
 /* Whether it has an offset, which only streams accept. */
 bool	subscription_has_offset(const struct subscription *s);
 /* Whether each new message of a stream is delivered: no filter or future offset skips any. */
