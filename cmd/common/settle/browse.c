@@ -277,7 +277,8 @@ browse_event(struct browse *b, const struct rmq_event *e, bool stopping)
 	for (unsigned i = 0; i < b->config.nqueues && e->type == RMQ_STOPPED; i++)
 		apply_count(&b->cursors[i], rmq_window(b->mq, i));
 	for (unsigned i = 0; i < b->config.nqueues && (e->type == RMQ_READY || e->type == RMQ_SUBSCRIBED); i++)
-		note_risk(b, i);
+		if (rmq_window(b->mq, i).subscribed)	/* a channel that is reopened after a stop has no consumers */
+			note_risk(b, i);
 	if (e->type == RMQ_LOST)
 		on_lost(b, e);
 	else if (e->type == RMQ_CLOSED && !b->lost)
