@@ -90,6 +90,7 @@ on_cancel(struct rmq *mq, const amqp_basic_cancel_t *cancel)
 		return;
 	}
 	mq->state = SESSION_REOPENING;
+	mq->close_answered = false;
 	awaited_ask(mq, AMQP_CHANNEL_CLOSE_METHOD, &close, NULL);
 }
 
@@ -136,21 +137,6 @@ is_closing(const struct rmq *mq)
 	return mq->state == SESSION_LEAVING || mq->state == SESSION_REOPENING;
 }
 
-/* A queue that was deleted, or may not be looked up, is no reason for doubt; one whose node is down is. */
-static bool
-refuses_barrier(struct rmq *mq, const struct frame *f)
-{
-	const amqp_channel_close_t *close;
-	void *method;
-
-	recycle_amqp_pool(&mq->pool);
-	if (!codec_get_method(f->payload, &mq->pool, &method, &mq->error))
-		return false;
-	close = method;
-	return ((amqp_method_number_t)close->class_id << 16 | close->method_id) == AMQP_QUEUE_DECLARE_METHOD &&
-	    refusal_parse(close->reply_code, bytes_from_amqp(close->reply_text)).cause.kind != RMQ_REFUSAL_QUEUE_DOWN;
-}
-
 static void
 on_channel_closed(struct rmq *mq)
 {
@@ -162,27 +148,65 @@ on_channel_closed(struct rmq *mq)
 		connection_close(&mq->connection);
 }
 
+/*
+ * The broker's channel.close has crossed the one that replaces a cancelled consumer's channel.  RabbitMQ 4.3 sends one
+ * for each former consumer that has timed out, but takes a second answer for a protocol error.
+ */
+static void
+closed_while_reopening(struct rmq *mq)
+{
+	if (!mq->close_answered)
+		session_put(mq, AMQP_CHANNEL_CLOSE_OK_METHOD, &(amqp_channel_close_ok_t){ 0 });
+	mq->close_answered = true;
+}
+
+/*
+ * The broker's channel.close has crossed the session's last one.  It may have refused the count that precedes that.  A
+ * queue that was deleted, or may not be looked up, is no reason for doubt; one whose node is down is.
+ */
+static void
+closed_while_leaving(struct rmq *mq, const struct frame *f)
+{
+	const amqp_channel_close_t *close;
+	struct refusal r;
+	void *method;
+
+	recycle_amqp_pool(&mq->pool);
+	if (!codec_get_method(f->payload, &mq->pool, &method, &mq->error)) {
+		session_failed(mq);
+		return;
+	}
+	close = method;
+	r = refusal_parse(close->reply_code, bytes_from_amqp(close->reply_text));
+	if (refused_old_timeout(mq, &r))
+		return;
+	if (((amqp_method_number_t)close->class_id << 16 | close->method_id) != AMQP_QUEUE_DECLARE_METHOD ||
+	    r.cause.kind == RMQ_REFUSAL_QUEUE_DOWN) {
+		session_fail(mq, RMQ_UNCONFIRMED, 0, "the broker closed the channel during shutdown");
+		return;
+	}
+	session_put(mq, AMQP_CHANNEL_CLOSE_OK_METHOD, &(amqp_channel_close_ok_t){ 0 });
+	/* The refusal proves as much as a close-ok, which RabbitMQ does not always send when closes cross. */
+	if (mq->state == SESSION_LEAVING && mq->parking.count == 0)
+		on_channel_closed(mq);
+}
+
 /* Once channel.close is on its way, only its answer counts (the broker may have closed the channel itself). */
 static void
 while_closing(struct rmq *mq, const struct frame *f)
 {
 	amqp_method_number_t id = codec_method_id(f->payload);
-	amqp_channel_close_ok_t ok = { 0 };
 
 	if (f->type != FRAME_METHOD || mq->nawaited == 0)
 		return;
-	if (id == AMQP_CHANNEL_CLOSE_OK_METHOD && mq->state == SESSION_REOPENING) {
+	if (id == AMQP_CHANNEL_CLOSE_OK_METHOD && mq->state == SESSION_REOPENING)
 		channel_replace_later(mq);
-	} else if (id == AMQP_CHANNEL_CLOSE_OK_METHOD) {
+	else if (id == AMQP_CHANNEL_CLOSE_OK_METHOD)
 		on_channel_closed(mq);
-	} else if (id == AMQP_CHANNEL_CLOSE_METHOD && (mq->state == SESSION_REOPENING || refuses_barrier(mq, f))) {
-		session_put(mq, AMQP_CHANNEL_CLOSE_OK_METHOD, &ok);
-		/* The refusal proves as much as a close-ok, which RabbitMQ does not always send when closes cross. */
-		if (mq->state == SESSION_LEAVING && mq->parking.count == 0)
-			on_channel_closed(mq);
-	} else if (id == AMQP_CHANNEL_CLOSE_METHOD) {
-		session_fail(mq, RMQ_UNCONFIRMED, 0, "the broker closed the channel during shutdown");
-	}
+	else if (id == AMQP_CHANNEL_CLOSE_METHOD && mq->state == SESSION_REOPENING)
+		closed_while_reopening(mq);
+	else if (id == AMQP_CHANNEL_CLOSE_METHOD)
+		closed_while_leaving(mq, f);
 }
 
 static void

@@ -98,6 +98,13 @@ on_refused_step(struct rmq *mq, struct awaited asked, amqp_method_number_t id, c
 		channel_replace(mq, setting_up);
 }
 
+/* The broker can close a channel several times over one timeout, even after the next channel has been opened. */
+bool
+refused_old_timeout(const struct rmq *mq, const struct refusal *r)
+{
+	return r->cause.kind == RMQ_REFUSAL_ACK_TIMEOUT && mq->reopened && !mq->delivered;
+}
+
 /*
  * Frames behind the one that was refused are thrown away by the broker: while setting up, nothing was published.
  * But for each that means the queue declared last, and there is none, it refuses the closed channel once more.  That
@@ -119,7 +126,7 @@ dispatch(struct rmq *mq, amqp_method_number_t id, const struct refusal *r)
 	amqp_channel_close_ok_t ok = { 0 };
 	const char *said = mq->refused_text;
 
-	if (comes_late(mq, id, r))
+	if (comes_late(mq, id, r) || refused_old_timeout(mq, r))
 		return;
 	if (mq->nawaited > 0 && mq->awaited[0].reply == AMQP_CHANNEL_OPEN_OK_METHOD) {
 		refused_connection(mq, r, "open a channel");

@@ -128,6 +128,7 @@ struct rmq {
 
 	uint16_t	 epoch;			/* of delivery tags: one channel's life */
 	bool		 reopened;		/* the channel, on this connection */
+	bool		 close_answered;	/* in SESSION_REOPENING: the broker's own channel.close */
 	bool		 closing, flow_off, blocked_told, paused, stocked;
 	bool		 resubscribing;		/* after RMQ_LOST with taken_back, until RMQ_READY */
 	bool		 lacks_confirm;		/* the connection is being dropped because nothing is confirmed */
@@ -260,6 +261,7 @@ void	channel_replace_later(struct rmq *);	/* or at once, if that does not happen
 
 /* refused.c: what the broker closes a channel over */
 void	refused_channel(struct rmq *, const amqp_channel_close_t *);
+bool	refused_old_timeout(const struct rmq *mq, const struct refusal *r);	/* true if it is to be ignored */
 
 /* incoming.c: 1: *ev is an event, 0: the frame was dealt with, -1: more bytes are needed, or the connection is down */
 int	incoming_next(struct rmq *, struct rmq_event *);

@@ -2,6 +2,7 @@
 /* Consumers: how they begin, are ended, begin again and stop. */
 
 #include <poll.h>
+#include <stdio.h>
 #include <string.h>
 
 #include <rmq_probe.h>
@@ -215,6 +216,166 @@ test_cancelled_and_closed(void **state)
 	peer_consumed(&p, "c0");
 	peer_event(&p, RMQ_READY);
 	peer_close(&p);
+}
+
+static void
+time_out(struct peer *p)
+{
+	peer_refuse_step(p, 406, "PRECONDITION_FAILED - delivery acknowledgement on channel 1 timed out", 0);
+}
+
+static void
+resubscribe_after_cancel(struct peer *p, const char *tag)
+{
+	peer_channel(p);
+	peer_expect(p, AMQP_QUEUE_DECLARE_METHOD);
+	peer_declared(p, "q");
+	peer_consumed(p, tag);
+	peer_event(p, RMQ_READY);
+}
+
+static void
+test_only_the_first_crossing_close_of_each_channel_is_answered(void **state)
+{
+	const char *tags[] = { "c0", "c0.1", "c0.2" };
+	struct peer p;
+
+	(void)state;
+	consumer_ready(&p);
+	for (int i = 0; i < 2; i++) {
+		cancel(&p, tags[i]);
+		peer_event(&p, RMQ_LOST);
+		peer_expect(&p, AMQP_CHANNEL_CLOSE_METHOD);
+		time_out(&p);
+		peer_expect(&p, AMQP_CHANNEL_CLOSE_OK_METHOD);
+		time_out(&p);
+		time_out(&p);
+		peer_expect_nothing(&p);
+		peer_ok(&p, AMQP_CHANNEL_CLOSE_OK_METHOD);
+		peer_turns(&p);
+		peer_wait(&p, 2000);
+		resubscribe_after_cancel(&p, tags[i + 1]);
+	}
+	peer_close(&p);
+}
+
+static void
+reopen_after_timeout(struct peer *p)
+{
+	consumer_ready(p);
+	time_out(p);
+	peer_event(p, RMQ_LOST);
+	peer_expect(p, AMQP_CHANNEL_CLOSE_OK_METHOD);
+	peer_channel(p);
+}
+
+static void
+test_a_timeout_before_the_first_delivery_is_that_of_the_old_channel(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	reopen_after_timeout(&p);
+	time_out(&p);
+	peer_consumed(&p, "c0.1");
+	peer_event(&p, RMQ_READY);
+	time_out(&p);
+	peer_expect_nothing(&p);
+	peer_no_event(&p);
+	peer_deliver(&p, 1, "c0.1", rmq_bytes("x"), 10);
+	peer_event(&p, RMQ_DELIVERED);
+	time_out(&p);
+	assert_true(peer_event(&p, RMQ_LOST)->taken_back);
+	peer_expect(&p, AMQP_CHANNEL_CLOSE_OK_METHOD);
+	peer_close(&p);
+}
+
+static void
+test_a_timeout_of_the_old_channel_does_not_fail_the_goodbye(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	reopen_after_timeout(&p);
+	peer_consumed(&p, "c0.1");
+	peer_event(&p, RMQ_READY);
+	rmq_close(p.mq);
+	peer_expect(&p, AMQP_CHANNEL_CLOSE_METHOD);
+	time_out(&p);
+	peer_expect_nothing(&p);
+	peer_ok(&p, AMQP_CHANNEL_CLOSE_OK_METHOD);
+	peer_expect(&p, AMQP_CONNECTION_CLOSE_METHOD);
+	peer_close(&p);
+}
+
+static void
+test_another_close_of_a_reopened_channel_is_not_ignored(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	reopen_after_timeout(&p);
+	peer_consumed(&p, "c0.1");
+	peer_event(&p, RMQ_READY);
+	peer_refuse_step(&p, 406, "PRECONDITION_FAILED - unknown delivery tag 7", AMQP_BASIC_ACK_METHOD);
+	peer_failed(&p, RMQ_PROTOCOL, "unknown delivery tag 7");
+	peer_close(&p);
+}
+
+/* Returns the consumer timeout that the next subscription asks for, or -1. */
+static int64_t
+asked_timeout(struct peer *p)
+{
+	const amqp_basic_consume_t *consume;
+
+	peer_expect(p, AMQP_BASIC_QOS_METHOD);
+	consume = peer_expect(p, AMQP_BASIC_CONSUME_METHOD);
+	for (int i = 0; i < consume->arguments.num_entries; i++) {
+		const amqp_table_entry_t *argument = &consume->arguments.entries[i];
+
+		if (rmq_bytes_equal(bytes_from_amqp(argument->key), rmq_bytes("x-consumer-timeout")))
+			return argument->value.value.i64;
+	}
+	return -1;
+}
+
+/* Returns the consumer timeout of the subscription that follows the probe. */
+static int64_t
+timeout_of_scan(const char *type, const struct rmq_table *arguments)
+{
+	char refusal[256];
+	struct peer p;
+	int64_t timeout;
+
+	peer_open(&p, &consuming);
+	rmq_consume(p.mq, &(struct rmq_consumer){ .queue = "q", .prefetch = 1, .browse = true, .may_subscribe = true,
+	    .arguments = arguments });
+	peer_handshake(&p);
+	peer_channel(&p);
+	assert_int_not_equal(asked_timeout(&p), INT32_MAX);
+	snprintf(refusal, sizeof refusal, "PRECONDITION_FAILED - invalid arg 'x-stream-offset' for queue 'q' in vhost "
+	    "'/' of queue type %s", type);
+	peer_refuse_step(&p, 406, refusal, AMQP_BASIC_CONSUME_METHOD);
+	peer_expect(&p, AMQP_CHANNEL_CLOSE_OK_METHOD);
+	peer_channel(&p);
+	timeout = asked_timeout(&p);
+	peer_close(&p);
+	return timeout;
+}
+
+static void
+test_a_scan_waives_the_timeout_of_a_known_quorum_queue_only(void **state)
+{
+	struct rmq_table *own = rmq_table_new();
+	struct rmq_error e = { 0 };
+
+	(void)state;
+	assert_int_equal(timeout_of_scan("rabbit_quorum_queue", NULL), 2147483647);
+	assert_int_equal(timeout_of_scan("rabbit_classic_queue", NULL), -1);
+	assert_int_equal(timeout_of_scan("rabbit_quo...", NULL), -1);
+	assert_true(rmq_table_set_integer(own, "x-consumer-timeout", RMQ_INT64, 1000, &e));
+	assert_int_equal(timeout_of_scan("rabbit_quorum_queue", own), 1000);
+	rmq_table_free(own);
 }
 
 /* What is asked for behind others, and refused for now, is asked for first then: else these get messages in vain. */
@@ -724,6 +885,11 @@ main(void)
 		cmocka_unit_test(test_rest_of_a_message_is_read),
 		cmocka_unit_test(test_cancelled_while_stopping),
 		cmocka_unit_test(test_cancelled_and_closed),
+		cmocka_unit_test(test_only_the_first_crossing_close_of_each_channel_is_answered),
+		cmocka_unit_test(test_a_timeout_before_the_first_delivery_is_that_of_the_old_channel),
+		cmocka_unit_test(test_a_timeout_of_the_old_channel_does_not_fail_the_goodbye),
+		cmocka_unit_test(test_another_close_of_a_reopened_channel_is_not_ignored),
+		cmocka_unit_test(test_a_scan_waives_the_timeout_of_a_known_quorum_queue_only),
 		cmocka_unit_test(test_refused_one_first),
 		cmocka_unit_test(test_late_from_old_channel),
 		cmocka_unit_test(test_optional_argument),
