@@ -101,3 +101,25 @@ write_overlapping_jobs() {
 	[ "$(receive -q "$queue.dead" --until-empty | sort | xargs)" = 'early runaway' ]
 	[ "$(receive -q "$queue.next" --until-empty | xargs)" = whole ]
 }
+
+# Runs words of bash, for which ./overlay is an overlayfs that holds 64 KiB of ./disk.
+on_small_overlay() { # WORDS [ARG...]
+	mkdir -p lower overlay
+	on_small_disk size=64k 'mkdir disk/upper disk/work &&
+		mount -t overlay -o lowerdir=lower,upperdir=disk/upper,workdir=disk/work overlay overlay || exit 99
+		'"$1" "${@:2}"
+}
+
+@test "on overlayfs too, a full folder fails only the jobs that have tried to write" {
+	on_small_overlay true 2>/dev/null || skip "cannot mount an overlayfs"
+	write_overlapping_jobs
+	put runaway early late
+	run -1 on_small_overlay 'TMPDIR=overlay worker -W 60 "$@"' \
+		-q "$queue" --forward "$queue.next" -P 3 --until-done --attempts 1 -I {} -- ./overlap {}
+	[ "$(receive -q "$queue.dead" --until-empty | sort | xargs)" = 'early runaway' ]
+	[ "$(receive -q "$queue.next" --until-empty | xargs)" = whole ]
+	put 0 5
+	run -1 on_small_overlay 'head -c 64k /dev/zero >disk/filler; TMPDIR=overlay worker -W 60 "$@"' \
+		-q "$queue" --collect --until-done --attempts 1 -- ./job
+	[ "$(receive -q "$queue.dead" --until-empty | xargs)" = 5 ]
+}

@@ -199,7 +199,7 @@ check_room(struct stdout_file *complete)
 	if (probe.block_error == 0 || probe.block_error == EFBIG)	/* that limit is the file's own */
 		return;
 	TAILQ_FOREACH(other, &complete->files->incomplete, link)
-		if (other != complete && temp_file_may_be_cut(&other->temp))
+		if (other != complete && temp_file_may_be_cut(&other->temp, &probe))
 			other->write_error = probe.block_error;
 }
 

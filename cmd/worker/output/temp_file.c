@@ -31,6 +31,12 @@ temp_file_folder(void)
 	return folder != NULL && *folder != '\0' ? folder : "/tmp";
 }
 
+static bool
+reset_time(int fd)
+{
+	return futimens(fd, (const struct timespec[2]){ 0 }) == 0;
+}
+
 /*
  * The file is in memory only if the folder is unusable.  It is append-only, because a command may open its standard
  * output a second time, as /dev/stdout.  Its modification time is 0 until the first write.
@@ -49,7 +55,7 @@ create(void)
 	if (fd != -1) {
 		fcntl(fd, F_SETFD, FD_CLOEXEC);
 		fcntl(fd, F_SETFL, O_RDWR | O_APPEND);
-		futimens(fd, (const struct timespec[2]){ 0 });
+		reset_time(fd);
 	}
 	return fd;
 }
@@ -133,31 +139,45 @@ temp_file_has_writer(const struct temp_file *file)
 	return file->takes_leases && try_lease(file->fd) == EAGAIN;
 }
 
+/* This proves that nobody has tried to write only where a failed write sets the modification time too. */
+static bool
+seems_untouched(const struct stat *st)
+{
+	return st->st_mtime == 0 && st->st_size == 0;
+}
+
 /* Extends the file from `*end' to `limit', as far as it can.  Returns 0 or an errno value. */
 static int
-append_zeros(int fd, off_t *end, off_t limit)
+append_zeros(int fd, off_t *end, off_t limit, bool *failure_sets_time)
 {
 	static const char zeros[TEMP_FILE_BLOCK];
+	struct stat st;
 
 	while (*end < limit) {
+		bool was_reset = reset_time(fd);
 		ssize_t n = pwrite(fd, zeros, (size_t)(limit - *end), *end);
+		int error = errno;
 
-		if (n == -1)
-			return errno;
+		if (n == -1) {
+			*failure_sets_time = was_reset && fstat(fd, &st) == 0 && st.st_mtime != 0;
+			return error;
+		}
 		*end += n;
 	}
 	return 0;
 }
 
 static struct temp_file_probe
-append_and_undo(int fd, off_t size)
+append_and_undo(int fd, const struct stat *before)
 {
 	struct temp_file_probe probe = { 0 };
-	off_t end = size;
+	off_t size = before->st_size, end = size;
+	bool untouched;
 
-	probe.block_error = append_zeros(fd, &end, size + TEMP_FILE_BLOCK);
-	if (end == size)	/* a write can fail as a whole although the last block has room */
-		probe.content_error = append_zeros(fd, &end, size + 1);
+	probe.block_error = append_zeros(fd, &end, size + TEMP_FILE_BLOCK, &probe.failure_sets_time);
+	untouched = seems_untouched(before) && probe.failure_sets_time;
+	if (end == size && !untouched)	/* a write can fail as a whole although the last block has room */
+		probe.content_error = append_zeros(fd, &end, size + 1, &probe.failure_sets_time);
 	if (end > size && ftruncate(fd, size) == -1)
 		probe.content_error = errno;
 	return probe;
@@ -182,13 +202,13 @@ temp_file_probe(const struct temp_file *file)
 
 	if (fstat(file->fd, &st) == -1 || (writer = open_to_append(file, st.st_mode)) == -1)
 		return (struct temp_file_probe){ .block_error = errno, .content_error = errno };
-	probe = append_and_undo(writer, st.st_size);
+	probe = append_and_undo(writer, &st);
 	if (writer != file->fd)
 		close(writer);
 	return probe;
 }
 
-/* True if even a write that fails sets the modification time.  That is not so on ZFS, which overlayfs may hide. */
+/* True if a failed write is known to set the modification time.  That is not so on ZFS, which overlayfs may hide. */
 static bool
 records_failed_writes(int fd)
 {
@@ -208,13 +228,17 @@ temp_file_is_untouched(const struct temp_file *file)
 {
 	struct stat st;
 
-	return fstat(file->fd, &st) == 0 && st.st_mtime == 0 && st.st_size == 0 && records_failed_writes(file->fd);
+	return fstat(file->fd, &st) == 0 && seems_untouched(&st) && records_failed_writes(file->fd);
 }
 
 bool
-temp_file_may_be_cut(const struct temp_file *file)
+temp_file_may_be_cut(const struct temp_file *file, const struct temp_file_probe *failed)
 {
-	int64_t size = temp_file_size(file);
+	struct stat st;
 
-	return !temp_file_is_untouched(file) && (size == -1 || size % MIN_BLOCK == 0);
+	if (fstat(file->fd, &st) == -1)
+		return true;
+	if (seems_untouched(&st))
+		return !failed->failure_sets_time && !records_failed_writes(file->fd);
+	return st.st_size % MIN_BLOCK == 0;
 }

@@ -17,6 +17,7 @@ struct temp_file {
 struct temp_file_probe {
 	int	 block_error;	/* the file cannot grow by TEMP_FILE_BLOCK */
 	int	 content_error;	/* its contents may be wrong: it takes no further byte, or the probe's bytes remain */
+	bool	 failure_sets_time;	/* its failed write has set the modification time, so a command's would */
 };
 
 const char *temp_file_folder(void);
@@ -30,7 +31,10 @@ bool	temp_file_has_writer(const struct temp_file *file);
 struct temp_file_probe temp_file_probe(const struct temp_file *file);
 /* True if it is known that nobody has tried to write to it.  An empty file may have had a write that failed. */
 bool	temp_file_is_untouched(const struct temp_file *file);
-/* For a running command and a full folder: true if it may have tried to write, and its last block has no room. */
-bool	temp_file_may_be_cut(const struct temp_file *file);
+/*
+ * For a running command, after the probe of another file has `failed': true if the command may have tried to write,
+ * and its last block has no room.
+ */
+bool	temp_file_may_be_cut(const struct temp_file *file, const struct temp_file_probe *failed);
 
 #endif
