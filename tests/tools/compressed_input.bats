@@ -61,8 +61,49 @@ queue_is() { receive -q "$q" --until-empty "${@:2}" | cmp - "$1"; } # FILE [OPTI
 	done
 }
 
+@test "the output of pzstd is refused as zstd" {
+	command -v pzstd >/dev/null || skip "pzstd is not installed"
+	pzstd -q <plain >packed
+	run -65 send -q "$q" -l -f packed
+	[ "$output" = "send: cannot read packed: it is compressed with zstd; unpack it with 'zstd -dc'" ]
+	zstd -dc packed | send -q "$q" -l
+	queue_is plain
+}
+
+@test "a tar archive is refused, and the advice leads from a compressed one to its lines" {
+	local advice="it is a tar archive; unpack it with 'tar -xO'"
+	for format in gnu ustar pax; do
+		tar --format "$format" -czf dump.tar.gz plain
+		gzip -dc dump.tar.gz >dump.tar
+		run -65 send -q "$q" -l < <(gzip -dc dump.tar.gz)
+		[ "$output" = "send: cannot read standard input: $advice" ]
+		gzip -dc dump.tar.gz | tar -xO | send -q "$q" -l
+		queue_is plain
+	done
+	for options in -l -J '-l --follow=once'; do
+		# shellcheck disable=SC2086 # several options
+		run -65 send -q "$q" $options -f dump.tar --checkpoint state
+		[ "$output" = "send: cannot read dump.tar: $advice" ]
+	done
+	run -65 rpc-call -q "$q" -l -f dump.tar
+	[ "$output" = "rpc-call: cannot read dump.tar: $advice" ]
+	run -65 sandbox --definitions dump.tar true
+	[ "$output" = "sandbox: cannot load the definitions in 'dump.tar': $advice" ]
+	send -q "$q" -f dump.tar
+	queue_is dump.tar --raw
+}
+
+@test "text that has the letters of tar's magic in their place is sent" {
+	for word in mustard 'mustar  d' mustar000; do
+		printf '%256s%s and cress\n' '' "$word" >input
+		run -0 send -q "$q" -l -f input
+		[ -z "$output" ]
+		queue_is input
+	done
+}
+
 @test "lines that only resemble a signature are sent" {
-	for text in 'BZh9 is a word' '1234 1AY&SY' 'rest1AY&SY' 'BZhx1AY&SY' 'PK' 'LZIP archive' $'\x1f\x8b' $'a\n\x1f\x8b\x08'; do
+	for text in 'BZh9 is a word' '1234 1AY&SY' 'rest1AY&SY' 'BZhx1AY&SY' 'PK' 'P*M' 'LZIP archive' $'\x1f\x8b' $'a\n\x1f\x8b\x08'; do
 		printf '%s\n' "$text" >input
 		run -0 send -q "$q" -l -f input
 		[ -z "$output" ]

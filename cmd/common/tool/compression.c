@@ -8,6 +8,8 @@
 #define GZIP_MAGIC "\037\213"
 #define PROBLEM(format, command) "it is compressed with " format "; unpack it with '" command "'"
 
+enum { TAR_MAGIC_AT = 257, TAR_MAGIC_LEN = COMPRESSION_SIGNATURE_MAX - TAR_MAGIC_AT };
+
 /* In a signature, # stands for a digit.  None has a newline, so a whole first line is enough to decide. */
 static const struct format {
 	const char *signature, *problem;
@@ -15,6 +17,7 @@ static const struct format {
 	{ GZIP_MAGIC "\010",	PROBLEM("gzip", "gzip -dc") },
 	{ "\3757zXZ",		PROBLEM("xz", "xz -dc") },
 	{ "\050\265\057\375",	PROBLEM("zstd", "zstd -dc") },
+	{ "P*M\030",		PROBLEM("zstd", "zstd -dc") },		/* the skippable frame of pzstd */
 	{ "\004\"M\030",	PROBLEM("lz4", "lz4 -dc") },
 	{ "\002!L\030",		PROBLEM("lz4", "lz4 -dc") },		/* the legacy format of lz4 -l */
 	{ "BZh#1AY&SY",		PROBLEM("bzip2", "bzip2 -dc") },
@@ -36,13 +39,21 @@ has_signature(const char *data, size_t len, const char *signature)
 	return true;
 }
 
+/* The magic and version of POSIX, or those of GNU.  Each has a NUL, unlike a text with "mustard" in that place. */
+static bool
+is_tar(const char *data, size_t len)
+{
+	return len >= COMPRESSION_SIGNATURE_MAX && (memcmp(data + TAR_MAGIC_AT, "ustar\0" "00", TAR_MAGIC_LEN) == 0 ||
+	    memcmp(data + TAR_MAGIC_AT, "ustar  \0", TAR_MAGIC_LEN) == 0);
+}
+
 const char *
 compression_problem(const void *start, size_t len)
 {
 	for (size_t i = 0; i < sizeof formats / sizeof formats[0]; i++)
 		if (has_signature(start, len, formats[i].signature))
 			return formats[i].problem;
-	return NULL;
+	return is_tar(start, len) ? "it is a tar archive; unpack it with 'tar -xO'" : NULL;
 }
 
 bool

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* compression - recognises compressed data by the signature at its start */
+/* compression - recognises compressed data and tar archives by the signature near their start */
 #ifndef COMPRESSION_H
 #define COMPRESSION_H
 
@@ -7,12 +7,12 @@
 #include <stddef.h>
 
 enum {
-	COMPRESSION_SIGNATURE_MAX = 10,		/* length of the longest signature */
+	COMPRESSION_SIGNATURE_MAX = 265,	/* each signature ends within so many bytes; that of tar is the last */
 	COMPRESSION_GZIP_MAGIC_LEN = 2
 };
 
 /*
- * Given the start of compressed data, returns its format and the command that unpacks it, to follow
+ * Given the start of such data, returns its format and the command that unpacks it, to follow
  * "cannot read FILE: ".  Returns NULL for anything else, also if the bytes end before the signature does.
  */
 const char *compression_problem(const void *start, size_t len);

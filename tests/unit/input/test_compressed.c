@@ -19,6 +19,7 @@ static const struct sample {
 	{ "\x1f\x8b\x08", "it is compressed with gzip; unpack it with 'gzip -dc'" },
 	{ "\xfd\x37\x7a\x58\x5a", "it is compressed with xz; unpack it with 'xz -dc'" },
 	{ "\x28\xb5\x2f\xfd", "it is compressed with zstd; unpack it with 'zstd -dc'" },
+	{ "\x50\x2a\x4d\x18", "it is compressed with zstd; unpack it with 'zstd -dc'" },
 	{ "\x04\x22\x4d\x18", "it is compressed with lz4; unpack it with 'lz4 -dc'" },
 	{ "\x02\x21\x4c\x18", "it is compressed with lz4; unpack it with 'lz4 -dc'" },
 	{ "BZh1\x31\x41\x59\x26\x53\x59", "it is compressed with bzip2; unpack it with 'bzip2 -dc'" },
@@ -79,12 +80,29 @@ test_part_of_a_signature_is_a_line(void **state)
 	}
 }
 
+static void
+test_tar_is_recognised_once_its_magic_is_whole(void **state)
+{
+	static const char magics[][9] = { "ustar\0" "00", "ustar  \0" };
+	char header[COMPRESSION_SIGNATURE_MAX] = "member";
+
+	(void)state;
+	for (size_t i = 0; i < sizeof magics / sizeof magics[0]; i++) {
+		memcpy(header + 257, magics[i], 8);
+		assert_string_equal(compression_problem(header, 265), "it is a tar archive; unpack it with 'tar -xO'");
+		assert_null(compression_problem(header, 264));
+		header[264] = 'x';
+		assert_null(compression_problem(header, 265));
+	}
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_signature_is_refused_at_its_last_byte),
 		cmocka_unit_test(test_part_of_a_signature_is_a_line),
+		cmocka_unit_test(test_tar_is_recognised_once_its_magic_is_whole),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
