@@ -78,3 +78,24 @@ retry_returns() {
 	run -0 worker --setup -q "$queue.quorum" --delivery-limit 3
 	[ -z "$output" ]
 }
+
+@test "a name with a CR or LF gets no retry or dead-letter queue, which would strand a correct worker's retries" {
+	for name in "$queue"$'\r' "${queue/_/_$'\n'}"; do
+		run -64 worker --setup "${options[@]:2}" -q "$name"
+		[[ $output == *'--queue: the name has a carriage return or newline, so retries could not return to it'* ]]
+		run -67 worker "${options[@]:2}" -q "$name" true
+		[[ $output == *"(remove the carriage return or newline from the queue's name)"* ]]
+	done
+	for suffix in dead retry.100ms delay.100ms; do
+		run ! depth "$queue.$suffix"
+	done
+}
+
+@test "a name with a blank or a tab gets its retry queues" {
+	queue+=$' \t'
+	run -0 worker --setup "${options[@]:2}" -q "$queue"
+	[ -z "$output" ]
+	send -q "$queue" job
+	run -0 worker "${options[@]:2}" -q "$queue" --until-done sh -c '! mkdir once 2>/dev/null'
+	[[ $output == *'.100ms'* ]]
+}

@@ -78,6 +78,12 @@ name_warn_stripped(const char *name)
 	warn_of_invisible_bytes(name, strlen(name), true);
 }
 
+bool
+name_has_line_break(const char *name)
+{
+	return strpbrk(name, "\r\n") != NULL;
+}
+
 void
 name_strip(char *name)
 {

@@ -19,6 +19,7 @@ void	name_check(const char *what, const char *name);		/* exits 64 if something i
  * consumes or purges.  For the first kind, call this before name_check(), whose warning it replaces.
  */
 void	name_warn_stripped(const char *name);
+bool	name_has_line_break(const char *name);	/* a CR or LF, which no queue or exchange can have */
 /* Removes CR and LF as the broker does.  The management API does not do so when it looks up a name. */
 void	name_strip(char *name);
 /* On a terminal, warns once if the name of a consumer's queue has a comma.  name_add does so for --queue. */

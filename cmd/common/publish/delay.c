@@ -127,7 +127,7 @@ delay_start(struct rmq *mq, const struct target *target)
 	if (!due_later())
 		return;
 	/* The broker would find the name without it now, and drop the message when it is due. */
-	if (strpbrk(*target->exchange != '\0' ? target->exchange : target->routing_key, "\r\n") != NULL)
+	if (name_has_line_break(*target->exchange != '\0' ? target->exchange : target->routing_key))
 		tool_fail(EX_NOUSER, "cannot delay messages: no queue or exchange has a line break in its name");
 	name_destination(target, destination);
 	if (*target->exchange == '\0')

@@ -12,6 +12,7 @@
 #include "message/arguments.h"
 #include "message/declare.h"
 #include "message/headers.h"
+#include "message/name.h"
 #include "settle/wear.h"
 #include "tool/tool.h"
 #include "worker/retry/policy.h"
@@ -175,6 +176,8 @@ setup(const struct rmq_config *config, const char *queue, const struct tap *tap)
 		tool_usage("--retry-type=native is for quorum queues");
 	if (!provision_names_fit(queue))
 		tool_usage("--queue: the name is too long to add the suffixes of retry queues");
+	if (name_has_line_break(queue))
+		tool_usage("--queue: the name has a carriage return or newline, so retries could not return to it");
 	retry_name(queue, POLICY_DEAD, false, s.dead);
 	s.mq = connect_open(config);
 	status = declare_retry_queues(&s, config);
