@@ -247,7 +247,7 @@ check_says() { # TEXT ARG...
 	for name in old plain future huge empty; do queue declare --queue-type classic "$q.$name"; done
 	queue declare --queue-type quorum "$q.quorum"
 	for name in old quorum; do publish_pika '' "$q.$name" x "{\"timestamp\": $(($(date +%s) - 3600))}"; done
-	publish_pika '' "$q.future" x "{\"timestamp\": $(date +%s)000}"
+	publish_pika '' "$q.future" x "{\"timestamp\": $(($(date +%s) + 86400))}"
 	publish_pika '' "$q.huge" x '{"timestamp": 18446744073709551615}'
 	publish_pika '' "$q.plain" x
 	run -0 queue check "$q.empty" --max-age 0
