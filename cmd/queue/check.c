@@ -160,7 +160,7 @@ certain_age_ms(int64_t age)
 
 /*
  * Sets the age of the queue's first message, or the reason why it is unknown.  If the last statistics show an empty
- * classic queue, the age is 0.  A timestamp in the future is probably in milliseconds.
+ * classic queue, the age is 0.
  */
 static void
 find_age(struct verdict_queue *q, const struct statistics *s)

@@ -7,6 +7,7 @@
 #include "management/pages.h"
 #include "management/text.h"
 #include "queue/statistics.h"
+#include "tool/date.h"
 
 #define COLUMNS "columns=vhost,name,type,state,consumers,messages,messages_ready,messages_unacknowledged"
 
@@ -128,6 +129,8 @@ statistics_from_sample(const json_t *row)
 	s.head = s.classic ? classic_head(row) : s.messages == 0 ? HEAD_EMPTY : HEAD_NOT_CLASSIC;
 	if (s.head == HEAD_TIMESTAMP && s.head_timestamp == STATISTICS_UNKNOWN)
 		s.head_timestamp = INT64_MAX;	/* the timestamp was too large for a JSON integer; see reply.h */
+	else if (s.head == HEAD_TIMESTAMP)
+		s.head_timestamp = (int64_t)date_seconds((uint64_t)s.head_timestamp);
 	return s;
 }
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* The evaluation of conditions; see condition.h. */
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "match/compare.h"
@@ -9,7 +8,7 @@
 #include "match/dialect.h"
 #include "match/jsonscan.h"
 #include "match/mistakes.h"
-#include "tool/date.h"
+#include "match/timestamp.h"
 
 enum type { TYPE_STRING, TYPE_NUMBER, TYPE_BOOLEAN, TYPE_NULL, TYPE_OBJECT, TYPE_ARRAY };
 
@@ -191,18 +190,15 @@ test_order(const struct condition *c, const struct selector_value *value)
 	return verdict_of((order < 0) == (c->test == TEST_LESS || c->test == TEST_LESS_EQUAL));
 }
 
-/* Whether a timestamp in seconds is compared with something like 2026, 20260601, 1780272000000 or 2026-06-*. */
+/* Whether a timestamp is compared with something like 2026, 20260601, a time in a finer unit, or 2026-06-*. */
 static bool
 misreads_time(const struct condition *c, const struct selector_value *value)
 {
 	const char *operand = c->operand.text.data;
-	size_t digits = strspn(operand, "0123456789");
 
 	if (c->test == TEST_GLOB)
-		return digits == 4 && operand[digits] == '-';
-	if (operand[digits] != '\0' || value->text.len != strlen("1780272000"))
-		return false;
-	return digits == 4 || digits == 8 || date_is_milliseconds(&(struct rmq_date){ strtoull(operand, NULL, 10) });
+		return strspn(operand, "0123456789") == 4 && operand[4] == '-';
+	return timestamp_is_misread(value->text.data, &c->operand);
 }
 
 static bool
@@ -213,6 +209,17 @@ holds_unquoted(const struct condition *c, const struct selector_value *value)
 	if (c->test == TEST_GLOB)
 		return !test_glob(c, value) && compare_glob(value->text, c->unquoted);
 	return compare_bytes(value->text, rmq_bytes(c->unquoted)) == 0;
+}
+
+/* Applies an equality or order test. */
+static enum condition_verdict
+test_comparison(const struct condition *c, struct selector_value value)
+{
+	char converted[DATE_TEXT];
+
+	if (value.time && timestamp_convert(value.text.data, &c->operand, converted))
+		value.text = rmq_bytes(converted);
+	return c->test == TEST_EQUAL ? test_equal(c, &value) : test_order(c, &value);
 }
 
 /* Applies the condition, ignoring its negation.  The condition "." alone asks whether the body is JSON. */
@@ -233,9 +240,7 @@ test(const struct condition *c, const struct selector_value *value)
 		return CONDITION_BAD_TIME;
 	if (holds_unquoted(c, value))
 		return CONDITION_BAD_QUOTES;
-	if (c->test == TEST_EQUAL)
-		return test_equal(c, value);
-	return c->test == TEST_GLOB ? verdict_of(test_glob(c, value)) : test_order(c, value);
+	return c->test == TEST_GLOB ? verdict_of(test_glob(c, value)) : test_comparison(c, *value);
 }
 
 /* After an equality test has failed: whether some other value of the same type could equal the operand. */

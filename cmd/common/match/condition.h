@@ -60,7 +60,7 @@ enum condition_verdict {
 	CONDITION_BAD_VALUE,	/* the operand looks mistyped, such as True for true, or "eu,n=5" for "eu" */
 	CONDITION_BAD_QUOTES,	/* the operand would match without the typographic quotes around it */
 	CONDITION_DIALECT,	/* the operand would match as another kind of pattern; see dialect.h */
-	CONDITION_BAD_TIME	/* a timestamp is compared with milliseconds, a year, or a pattern like 2026-* */
+	CONDITION_BAD_TIME	/* a timestamp is compared with a finer unit, a year, or a pattern like 2026-* */
 };
 
 /* Returns NULL and sets *wrong if the text is invalid.  With fields_only, names are only properties or headers. */

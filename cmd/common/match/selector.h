@@ -51,7 +51,7 @@ struct selector_value {
 	} kind;
 	struct rmq_bytes text;	/* a string without its quotes, or another value as compact JSON; or NULL data */
 	struct rmq_bytes json;		/* the value as JSON, if it is a structure or found by a path; else NULL data */
-	bool		 time;		/* the value is an AMQP timestamp */
+	bool		 time;		/* the value is a timestamp; its text ends with a NUL */
 };
 
 struct selector_list {

@@ -151,9 +151,10 @@ field_is_string(const struct field *f, const struct rmq_properties *p)
 bool
 field_is_time(const struct field *f, const struct rmq_properties *p)
 {
-	if (f->property == NULL)
-		return rmq_table_has_type(p->headers, f->header, RMQ_TIMESTAMP);
-	return f->property->kind == TIMESTAMP;
+	if (f->property != NULL)
+		return f->property->kind == TIMESTAMP;
+	/* A broker that stamps messages adds timestamp_in_ms as a plain integer. */
+	return rmq_table_has_type(p->headers, f->header, RMQ_TIMESTAMP) || strcmp(f->header, "timestamp_in_ms") == 0;
 }
 
 const char *

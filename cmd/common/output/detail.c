@@ -41,14 +41,14 @@ put_quoted(struct output *out, const char *before, struct rmq_bytes name)
 	pretty_printf(out, "'");
 }
 
-/* Prints how long ago a Unix time was, in its two largest units ("3h 20m ago"), and then the time itself. */
+/* Prints how long ago a timestamp was, in its two largest units ("3h 20m ago"), and then the time itself. */
 static void
-put_time_since(struct output *out, int64_t epoch)
+put_time_since(struct output *out, uint64_t timestamp)
 {
 	static const struct { uint64_t seconds; char letter; } units[] = {
 		{ 86400, 'd' }, { 3600, 'h' }, { 60, 'm' }, { 1, 's' }
 	};
-	int64_t now = time(NULL);
+	int64_t now = time(NULL), epoch = (int64_t)date_seconds(timestamp);
 	uint64_t span = epoch > now ? (uint64_t)epoch - (uint64_t)now : (uint64_t)now - (uint64_t)epoch;
 	size_t i = 0;
 
@@ -66,17 +66,13 @@ put_time_since(struct output *out, int64_t epoch)
 static void
 put_age(struct output *out, const struct rmq_properties *p)
 {
-	uint64_t seconds = p->timestamp;
-
 	start_row(out, "age");
-	if (date_is_milliseconds(&(struct rmq_date){ .seconds = seconds }))
-		seconds /= 1000;
 	if ((p->has & RMQ_HAS_TIMESTAMP) == 0) {
 		pretty_printf(out, "unknown (no timestamp)");
 		return;
 	}
 	pretty_printf(out, "sent ");
-	put_time_since(out, (int64_t)seconds);
+	put_time_since(out, p->timestamp);
 }
 
 static void
@@ -148,7 +144,7 @@ put_worker_death(struct output *out, const json_t *headers)
 		pretty_printf(out, ", after %jd attempt%s", n, plural((uint64_t)n));
 	if (integer_member(headers, "x-last-failed-at", &n)) {
 		pretty_printf(out, ", ");
-		put_time_since(out, n);
+		put_time_since(out, (uint64_t)n);
 	}
 }
 
@@ -169,7 +165,7 @@ put_broker_death(struct output *out, const json_t *death)
 		pretty_printf(out, ", %jd time%s", count, plural((uint64_t)count));
 	if (integer_member(death, "time", &epoch)) {
 		pretty_printf(out, count > 1 ? ", first " : ", ");
-		put_time_since(out, epoch);
+		put_time_since(out, (uint64_t)epoch);
 	}
 }
 

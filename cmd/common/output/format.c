@@ -13,6 +13,7 @@
 #include "output/format.h"
 #include "output/syslog.h"
 #include "output/terminal.h"
+#include "tool/date.h"
 #include "tool/escape.h"
 
 enum { SPARE = 1024 * 1024, WIDEST = 1000 };	/* a larger buffer is given back; blanks and text of a letter */
@@ -105,7 +106,7 @@ get_age(struct format *f, const struct format_piece *p, const struct received *r
 {
 	(void)f, (void)p;
 	if (r->properties != NULL && r->properties->has & RMQ_HAS_TIMESTAMP)
-		*text = number((int64_t)((uint64_t)time(NULL) - r->properties->timestamp));
+		*text = number((int64_t)((uint64_t)time(NULL) - date_seconds(r->properties->timestamp)));
 	return true;
 }
 

@@ -8,6 +8,7 @@
 #include "message/origin.h"
 #include "message/severity.h"
 #include "output/syslog.h"
+#include "tool/date.h"
 
 enum { HOST_MOST = 255, APP_MOST = 48, PROCESS_MOST = 128, KIND_MOST = 32 };
 
@@ -53,7 +54,7 @@ put_field(struct output *out, struct rmq_bytes value, size_t most)
 static void
 put_time(struct output *out, const struct rmq_properties *p)
 {
-	time_t t = (time_t)p->timestamp;
+	time_t t = (time_t)date_seconds(p->timestamp);
 	char text[40] = "";
 	struct tm tm;
 

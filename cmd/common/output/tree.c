@@ -11,6 +11,7 @@
 
 #include "output/pretty.h"
 #include "output/tree.h"
+#include "tool/date.h"
 
 /* Returns the type of a wrapped value, such as "$int32" for {"$int32":5}; NULL if the value is not wrapped. */
 static const char *
@@ -137,7 +138,7 @@ put_value(struct output *out, json_t *value, int indent)
 
 	if (has_type(value, "$timestamp") && json_is_integer(inner)) {
 		pretty_printf(out, " ");
-		tree_put_time(out, json_integer_value(inner));
+		tree_put_time(out, (int64_t)date_seconds((uint64_t)json_integer_value(inner)));
 	} else if (has_type(value, "$bytes") || has_type(value, "$binary")) {
 		put_base64(out, bytes_of(inner), indent);
 	} else if (has_type(value, "$decimal")) {

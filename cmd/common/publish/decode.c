@@ -8,6 +8,7 @@
 #include "message/properties.h"
 #include "publish/decode.h"
 #include "publish/restore.h"
+#include "tool/date.h"
 #include "tool/hint.h"
 #include "tool/tool.h"
 
@@ -74,6 +75,16 @@ decode_envelope(const struct input *in, struct rmq_bytes record, const struct ta
 	return true;
 }
 
+static int64_t
+milliseconds_of(uint64_t timestamp)
+{
+	uint64_t unit = date_unit(timestamp);
+
+	if (unit > 1)
+		return (int64_t)(timestamp / (unit / 1000));
+	return timestamp < YEAR_10000 ? (int64_t)timestamp * 1000 : 0;
+}
+
 int64_t
 decode_time(struct rmq_bytes record)
 {
@@ -81,8 +92,7 @@ decode_time(struct rmq_bytes record)
 
 	if (!rmq_envelope_parse(env, record.data, record.len, &why))
 		return 0;
-	if (env->received_at == 0 && (env->properties.has & RMQ_HAS_TIMESTAMP) &&
-	    env->properties.timestamp < YEAR_10000)
-		return (int64_t)env->properties.timestamp * 1000;
+	if (env->received_at == 0 && (env->properties.has & RMQ_HAS_TIMESTAMP))
+		return milliseconds_of(env->properties.timestamp);
 	return env->received_at;
 }

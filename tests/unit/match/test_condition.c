@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Conditions: each operator, field and spelling, what is refused, and exact numbers. */
 
+#include <inttypes.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -8,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include <cmocka.h>
 
@@ -240,6 +242,61 @@ times_compare_as_times(void **state)
 }
 
 static void
+assert_timestamp(enum condition_verdict expected, const char *comparison, uint64_t operand)
+{
+	char text[64];
+
+	snprintf(text, sizeof text, "timestamp%s%" PRIu64, comparison, operand);
+	ASSERT_ALL(expected, text);
+}
+
+static void
+a_timestamp_is_compared_in_the_unit_of_a_recent_time(void **state)
+{
+	const uint64_t now = (uint64_t)time(NULL), usual = properties.timestamp;
+
+	(void)state;
+	for (uint64_t unit = 1; unit <= 1000000000; unit *= 1000) {
+		properties.timestamp = now * unit;
+		for (uint64_t wanted = 1; wanted <= unit; wanted *= 1000) {
+			assert_timestamp(CONDITION_TRUE, "=", now * wanted);
+			assert_timestamp(CONDITION_FALSE, ">", now * wanted);
+			assert_timestamp(CONDITION_TRUE, "<", now * wanted + 1);
+			assert_timestamp(CONDITION_TRUE, ">", now * wanted - 1);
+		}
+		for (uint64_t finer = unit * 1000; finer <= 1000000000; finer *= 1000)
+			assert_timestamp(CONDITION_BAD_TIME, "<", now * finer);
+		assert_timestamp(CONDITION_TRUE, "=@", now);
+		assert_timestamp(CONDITION_TRUE, ":time=", now);
+		assert_timestamp(CONDITION_TRUE, "<", now + UINT64_C(360) * 86400);
+		assert_timestamp(unit == 1 ? CONDITION_TRUE : CONDITION_FALSE, "<", now + UINT64_C(370) * 86400);
+		ASSERT_ALL(CONDITION_BAD_TIME, "timestamp>2027", "timestamp>20990101", "timestamp>202601011200",
+		    "timestamp>20260101120000", "timestamp~2026-*");
+	}
+	properties.timestamp = now * 1000 + 1;
+	assert_timestamp(CONDITION_TRUE, ">", now);
+	assert_timestamp(CONDITION_WRONG_TYPE, "<@", now * 1000);
+	properties.timestamp = usual;
+}
+
+static void
+a_timestamp_is_compared_with_a_date_in_every_unit(void **state)
+{
+	const uint64_t usual = properties.timestamp;
+
+	(void)state;
+	for (uint64_t unit = 1000; unit <= 1000000000; unit *= 1000) {
+		properties.timestamp = 1000000000 * unit + unit / 2;
+		ASSERT_ALL(CONDITION_TRUE, "timestamp>2001-09-08", "timestamp<\"2001-09-11\"",
+		    "timestamp=2001-09-09T01:46:40.5Z", "timestamp<2001-09-09T01:46:40.6Z");
+		/* None of these is a date or a recent time. */
+		ASSERT_ALL(CONDITION_TRUE, "timestamp>1000", "timestamp>99999999", "timestamp>1100000000",
+		    "timestamp~10000000005*");
+	}
+	properties.timestamp = usual;
+}
+
+static void
 paths_into_headers_and_strings(void **state)
 {
 	(void)state;
@@ -351,6 +408,8 @@ main(void)
 		cmocka_unit_test(anything_else_is_refused),
 		cmocka_unit_test(what_earlier_releases_accepted_is_literal),
 		cmocka_unit_test(times_compare_as_times),
+		cmocka_unit_test(a_timestamp_is_compared_in_the_unit_of_a_recent_time),
+		cmocka_unit_test(a_timestamp_is_compared_with_a_date_in_every_unit),
 		cmocka_unit_test(paths_into_headers_and_strings),
 		cmocka_unit_test(a_cautious_condition_doubts_a_name_that_is_nearly_there),
 		cmocka_unit_test(large_objects_are_compared_quickly),
