@@ -94,11 +94,23 @@ move_ledger_deselect(struct move_ledger *l)
 	l->totals.in_flight = l->length = 0;
 }
 
+static void
+name_destination(struct move_ledger *l, struct rmq_bytes exchange, struct rmq_bytes key)
+{
+	if (exchange.len == 0)
+		snprintf(l->destination, sizeof l->destination, "queue '%.*s'", RMQ_TEXT(key));
+	else
+		snprintf(l->destination, sizeof l->destination, "exchange '%.*s' with key '%.*s'", RMQ_TEXT(exchange),
+		    RMQ_TEXT(key));
+}
+
 void
 move_ledger_name(struct move_ledger *l, struct move_failure f, struct rmq_bytes id, struct rmq_bytes key)
 {
 	if (l->totals.stayed[f.reason] == 0)
 		strlcpy(l->names[f.reason], label_message(id, key), sizeof *l->names);
+	if (l->totals.stayed[f.reason] == 0 && f.reason == STAY_RETURNED)
+		name_destination(l, f.exchange, f.routing_key);
 	if (l->totals.stayed[f.reason] == 0 && f.reason == STAY_REFUSED) {
 		l->refused_status = f.status;
 		snprintf(l->refusal, sizeof l->refusal, "%.*s%s", RMQ_TEXT(f.text),

@@ -18,6 +18,7 @@ struct move_failure {
 	int		 status;	/* for STAY_REFUSED: the exit status, with the reason in "text" */
 	struct rmq_bytes text;
 	uint64_t	 cookie;	/* if the message is in flight */
+	struct rmq_bytes exchange, routing_key;	/* for STAY_RETURNED: where the copy was sent */
 };
 
 struct move_totals {
@@ -37,6 +38,7 @@ struct move_ledger {
 	uint64_t	 old_failures[STAYS], new_failures[STAYS];
 	int		 refused_status;	/* the exit status and the reason of the first STAY_REFUSED */
 	char		 refusal[512];
+	char		 destination[600];	/* of the first STAY_RETURNED, as in "queue 'jobs'" */
 	char		 names[STAYS][LABEL_SIZE];	/* the first message that failed, for each reason */
 };
 

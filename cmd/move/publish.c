@@ -80,7 +80,8 @@ return_is_failure(struct publisher *p, const struct rmq_event *e)
 static bool
 is_failure(struct publisher *p, const struct rmq_event *e, struct move_failure *failure)
 {
-	*failure = (struct move_failure){ .cookie = e->cookie, .text = e->text };
+	*failure = (struct move_failure){ .cookie = e->cookie, .text = e->text, .exchange = e->exchange,
+	    .routing_key = e->routing_key };
 	switch (e->type) {
 	case RMQ_RETURNED:
 		failure->reason = STAY_RETURNED;

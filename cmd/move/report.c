@@ -52,7 +52,9 @@ report_stay(const struct mover *m, enum move_stay reason)
 {
 	const struct selector *exchange = m->plan->exchange_from, *key = m->plan->routing_key_from;
 	uint64_t n = m->ledger.totals.stayed[reason];
-	char nowhere[512] = "the headers do not name an origin queue other than this one", first[LABEL_SIZE + 20] = "";
+	char nowhere[512] = "the headers do not name an origin queue other than this one";
+	char first[LABEL_SIZE + sizeof m->ledger.destination + 30] = "";
+	bool names_destination = reason == STAY_RETURNED && plan_routes_each(m->plan);
 	const char *why[] = {
 		[STAY_RETURNED] = m->plan->exchange != NULL && *m->plan->exchange != '\0' ?
 		    "no binding leads to an available queue; see 'rmq exchange route'" :
@@ -70,7 +72,8 @@ report_stay(const struct mover *m, enum move_stay reason)
 		strlcat(nowhere, "; for Spring's headers, replace --to-origin with "
 		    "--exchange-from x-original-exchange --routing-key-from x-original-routingKey", sizeof nowhere);
 	if (*m->ledger.names[reason] != '\0')
-		snprintf(first, sizeof first, " (%s%s)", n == 1 ? "" : "the first is ", m->ledger.names[reason]);
+		snprintf(first, sizeof first, " (%s%s%s%s)", n == 1 ? "" : "the first is ", m->ledger.names[reason],
+		    names_destination ? ", sent to " : "", names_destination ? m->ledger.destination : "");
 	tool_warn("cannot move %" PRIu64 " message%s of queue '%s': %s%s", n, plural(n), m->plan->source, why[reason],
 	    first);
 }

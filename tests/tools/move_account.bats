@@ -92,6 +92,18 @@ says() { [[ $output == *"move: "*"$1"* ]]; } # TEXT
 	[ "${#lines[@]}" -eq 1 ]
 }
 
+@test "if each message has its own destination, the error names that of the first returned one" {
+	queue declare "$q.origin" --dead-letter-exchange '' --dead-letter-routing-key "$q" --message-ttl 0
+	send -q "$q.origin" --message-id m1 one
+	await_depth 60 1 "$q"
+	queue delete "$q.origin"
+	run -67 move --retry-time 0 --to-origin "$q"
+	says "(message 'm1', sent to queue '$q.origin')"
+	addressed "$t" nobody 1 2
+	run -67 move --retry-time 0 -e amq.direct --routing-key-from to "$t"
+	says ", sent to exchange 'amq.direct' with key 'nobody')"
+}
+
 # bats test_tags=timing
 @test "the time limit does not hide unroutable messages" {
 	seq 50 | send -l -q "$q"
