@@ -8,6 +8,7 @@
 #include <rmq_probe.h>
 
 #include "loop/loop.h"
+#include "match/hooks.h"
 #include "message/arguments.h"
 #include "move/intake.h"
 #include "output/progress.h"
@@ -225,17 +226,32 @@ is_over(const struct mover *m)
 	    (m->give_up_at >= 0 && rmq_now() >= m->give_up_at);
 }
 
+/*
+ * Nobody knows how many of the unexamined messages will be selected.  The time left is therefore unknown if selected
+ * messages take longer than the others, or if their number ends the move.
+ */
+static void
+tell_progress(const struct mover *m)
+{
+	const struct move_plan *plan = m->plan;
+	const struct move_totals *t = &m->ledger.totals;
+	bool selects = plan_selects(plan), has_count = plan->count >= 0;
+	uint64_t size = has_count && !selects && (uint64_t)plan->count < m->size ? (uint64_t)plan->count : m->size;
+
+	progress_tell(&(struct progress_state){ .counts = { { move_done(m), m->to->verb },
+	    { t->in_flight, "in flight" }, { t->stayed[STAY_UNMATCHED], "unmatched" } },
+	    .at = move_examined(t), .size = size,
+	    .no_estimate = selects && (plan->rate != 0 || hooks_options()->transform != NULL || has_count) });
+}
+
 static void
 wait_for_more(struct mover *m)
 {
-	const struct move_totals *t = &m->ledger.totals;
 	struct pollfd fds[2];
 	int64_t deadline = loop_earlier(move_deadline(m), intake_prepare(m, &fds[1]));
 	struct rmq *sessions[4] = { m->from, m->to->state == TARGET_FAILED ? NULL : m->to->session };
 
-	progress_tell(&(struct progress_state){ .counts = { { move_done(m), m->to->verb },
-	    { t->in_flight, "in flight" }, { t->stayed[STAY_UNMATCHED], "unmatched" } },
-	    .at = move_examined(t), .size = m->size });
+	tell_progress(m);
 	deadline = loop_earlier(deadline, target_prepare(m->to, &fds[0]));
 	loop_wait(sessions, 4, fds, 2, loop_earlier(deadline, scan_prepare(&m->scan, sessions + 2)));
 	target_io(m->to, fds[0].revents);

@@ -56,6 +56,21 @@ shown() { tr '\r' '\n' <watched.out; }
 	await_log ' moved, [0-9]* %, .* left, .*/s, [01] in flight' watched.out
 }
 
+@test "move shows no time left if that depends on how many more messages its filter selects" {
+	seq -f '{"n": %g}' 1000 | send -q "$queue" -l
+	declare_queue "$queue.to"
+	spawn_terminal watched "move --rate 2 --filter '.n>100' $queue $queue.to"
+	await_log ' moved, [0-9]* %, [0-9.]*/s, ' watched.out
+	run ! grep left watched.out
+}
+
+@test "without a filter, move shows the time left until its --count" {
+	seq 1000 | send -q "$queue" -l
+	declare_queue "$queue.to"
+	spawn_terminal watched "move --rate 2 -c 100 $queue $queue.to"
+	await_log '\b\([0-9]\+\) moved, \1 %, .* left, ' watched.out
+}
+
 @test "worker: what ended and what runs, and lines of commands stay whole" {
 	seq 4 | work-publish -q "$queue" -l
 	spawn_terminal watched "worker -q $queue -P 2 -- sh -c 'read n; printf \"no \$n\" >&2; [ \$n != 3 ] || exit 65' >out"
