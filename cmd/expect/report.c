@@ -12,9 +12,6 @@
 #include "tool/plural.h"
 #include "tool/tool.h"
 
-#define DECLARE_ADVICE "; declare it beforehand, with the tested program's settings"
-#define DECLARE_COMMAND "rmq exchange declare NAME TYPE, and --transient unless it is durable"
-
 static void
 report_command(struct watch *w)
 {
@@ -101,23 +98,18 @@ report_messages(struct watch *w)
 		report_difference(w);
 }
 
-static const char *
-declare_advice(void)
-{
-	if (connect_state()->needs_options)
-		return DECLARE_ADVICE " and the same connection options: " DECLARE_COMMAND;
-	return DECLARE_ADVICE ": " DECLARE_COMMAND;
-}
-
 static void
 report_deaf(struct watch *w)
 {
 	const struct rmq_error *error = rmq_error(w->mq);
 	bool lacks_exchange = w->what->queue == NULL && error->code == REPLY_NOT_FOUND;
 
-	if (!w->link.was_up)
-		result_fail(&w->result, status_of(error->status), "%s%s", error->text,
-		    lacks_exchange ? declare_advice() : "");
+	if (!w->link.was_up && lacks_exchange)
+		result_fail(&w->result, status_of(error->status), "%s; declare it beforehand as the tested program "
+		    "would%s: rmq exchange declare NAME TYPE, and --transient unless it is durable", error->text,
+		    connect_same_options(ADVISED_HERE));
+	else if (!w->link.was_up)
+		result_fail(&w->result, status_of(error->status), "%s", error->text);
 	else
 		result_fail(&w->result, EX_TEMPFAIL, "the test is incomplete, as messages may have been missed: %s",
 		    rmq_failed(w->mq) ? error->text : w->link.lost);

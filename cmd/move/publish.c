@@ -139,11 +139,12 @@ finish(struct move_target *t)
 {
 	const struct rmq_error *error = rmq_error(t->session);
 	int status = status_in_doubt(error->status, rmq_counts(t->session).unsettled > 0);
+	bool has_url = t->plan->target_label[0] != '\0';
 
 	if (error->status == RMQ_NO_DESTINATION)
-		tool_warn("%s%s; create it with 'rmq %s%s'", error->text, t->plan->target_label,
+		tool_warn("%s%s; create it with 'rmq %s%s'%s", error->text, t->plan->target_label,
 		    t->plan->target != NULL ? "queue declare NAME" : "exchange declare NAME TYPE",
-		    t->plan->target_label[0] != '\0' ? " -u TARGET-URL" : "");
+		    has_url ? " -u TARGET-URL" : "", has_url ? "" : connect_same_options(ADVISED_HERE));
 	else if (status != EX_OK)
 		tool_warn("%s%s", error->text, t->plan->target_label);
 	rmq_free(t->session);

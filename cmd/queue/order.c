@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "connect/connect.h"
 #include "loop/status.h"
 #include "order/order.h"
 #include "queue/pattern.h"
@@ -62,8 +63,9 @@ tell_deleted(const char *name, bool existed, uint32_t messages)
 		tool_warn("nothing was deleted: there is no queue '%s'%s", name,
 		    is_like_pattern(name) ? "; delete takes a name, not a pattern" : "");
 	if (!existed && is_like_pattern(name) && tool_has_terminal())
-		tool_warn("hint: to delete every match, give both commands your connection options: "
-		    "rmq queue list 'PATTERN' | cut -f 1 | xargs -r -d '\\n' -n 1 rmq queue delete --");
+		tool_warn("hint: to delete every match, run both of these commands%s: "
+		    "rmq queue list 'PATTERN' | cut -f 1 | xargs -r -d '\\n' -n 1 rmq queue delete --",
+		    connect_same_options(ADVISED_HERE));
 }
 
 static int

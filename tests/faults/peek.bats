@@ -76,7 +76,7 @@ expect_all() {
 		grep "^receive: cannot copy message '.*' to the end of queue '$q': the queue is full or unavailable; requeuing it, although the delivery limit may drop it$" log.1
 		run ! grep 'saved a backup' log.1
 		files=("$PWD"/state/rmq-tools/rescued-*.jsonl)
-		grep -F " in '${files[0]}'; send -J --restore -f FILE, with the same connection options, sends all of them again, also those that were not dropped" log.*
+		grep -F " in '${files[0]}'; to send all of them again, also those that were not dropped, run: send -J --restore -f FILE" log.*
 		[ "$(awk '/^receive: saved a backup of / { saved += $6 } END { print saved }' log.5)" = 3 ]
 		[ "$(stat -c %a "${files[0]}")" = 600 ]
 		run ! grep '^0 ' log.*

@@ -63,16 +63,20 @@ piped() { "$@" < <(cat input); } # COMMAND...
 	[[ ${lines[0]} == *"$page" ]]
 }
 
-@test "a saved message asks for the connection options only if the command line had some, and shows no value" {
+@test "a saved message asks for the connection options if an option or a variable chose the broker, and shows no value" {
 	local flush
 	flush="rmq spool flush $(pwd -P)/kept"
 	mkdir rmq-tools
 	printf '[away]\nurl = %s\nvhost = other\n' $closed >rmq-tools/config
 	echo secret >password
 	chmod go= rmq-tools rmq-tools/config password
-	export AMQP_URL='' XDG_CONFIG_HOME=$PWD AMQP_CONTEXT=away
-	run -0 emit_log --spool kept --connect-timeout 1ms -v hi
-	[[ ${lines[-1]} == *"Connection refused; it stays there until you run: $flush" ]]
+	export AMQP_URL='' XDG_CONFIG_HOME=$PWD
+	AMQP_CONTEXT=away run -0 emit_log --spool kept --connect-timeout 1ms -v hi
+	[[ ${lines[-1]} == *"Connection refused; it stays there until you run, with the same connection options: $flush" ]]
+	AMQP_URL=$closed run -0 emit_log --spool kept hi
+	[[ $output == *"in the spool; it stays there until you run, with the same connection options: $flush" ]]
+	run -0 emit_log --spool kept hi # behind waiting messages, it does not connect to the default broker
+	[[ $output == *"in the spool; it stays there until you run: $flush" ]]
 	for option in --url=$closed --context=away --port=2 --vhost=v --password-file=password; do
 		run -0 emit_log --spool kept "$option" hi
 		[[ $output == *"in the spool; it stays there until you run, with the same connection options: $flush" ]]
@@ -88,7 +92,7 @@ piped() { "$@" < <(cat input); } # COMMAND...
 	[[ ${lines[1]} == *': no run gets past a line that no queue takes; --require-route=no drops such lines; to keep them in a file instead, use --on-error=skip --reject-file FILE' ]]
 	run -67 emit_log_direct "${options[@]}" --checkpoint one -l nowhere
 	[[ $output != *--on-error* && $output != *--require-route* ]]
-	[[ ${lines[1]} == *'; declare a queue, and bind it with: rmq queue bind QUEUE amq.direct nowhere' ]]
+	[[ ${lines[1]} == *'; declare a queue, and bind it: rmq queue bind QUEUE amq.direct nowhere' ]]
 	run -65 emit_log_direct "${options[@]}" --checkpoint invalid -K =
 	[[ $output == *"$skip"* ]]
 	run -67 send "${options[@]}" --checkpoint other -K :
@@ -106,7 +110,10 @@ piped() { "$@" < <(cat input); } # COMMAND...
 @test "advice to bind or declare asks for the same connection options if options chose the broker" {
 	echo line >input
 	run -67 emit_log_direct --url "$AMQP_URL" -e amq.direct -l -f input --follow=once --checkpoint state nowhere
-	[[ ${lines[1]} == *'bind it with the same connection options: rmq queue bind QUEUE amq.direct nowhere' ]]
+	[[ ${lines[1]} == *'bind it, with the same connection options: rmq queue bind QUEUE amq.direct nowhere' ]]
 	run -67 expect --url "$AMQP_URL" -e missing -- true
-	[[ $output == *"program's settings and the same connection options: rmq exchange declare NAME TYPE, and --transient unless it is durable" ]]
+	[[ $output == *"program would, with the same connection options: rmq exchange declare NAME TYPE, and --transient unless it is durable" ]]
+	declare_queue "$q"
+	run -67 move --url "$AMQP_URL" "$q" missing
+	[[ $output == *"; create it with 'rmq queue declare NAME', with the same connection options" ]]
 }

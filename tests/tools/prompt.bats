@@ -200,7 +200,7 @@ ways=(typed scripted wrapped unattended)
 	need_control management
 	for name in "$q" "$q a" "$q b"; do declare_queue "$name"; done
 	run -0 typed "queue delete '$q *'"
-	line=${output##*hint: to delete every match, give both commands your connection options: }
+	line=${output##*hint: to delete every match, run both of these commands: }
 	[ "$line" = "rmq queue list 'PATTERN' | cut -f 1 | xargs -r -d '\n' -n 1 rmq queue delete --" ]
 	AMQP_MANAGEMENT_URL=$("$broker" management-url) typed "${line/PATTERN/$q *}"
 	for name in "$q a" "$q b"; do run -67 queue stat "$name"; done

@@ -355,14 +355,14 @@ follow_table() {
 @test "remedies for a log line that no queue takes" {
 	follow_table <<-'END'
 		given make_exchange topic && seq 2 >log
-		{=>\1 &&} emit_log_topic -e $x -l -f log --follow=once --checkpoint state "it's a.b" :: bind it with: (.*) :: QUEUE: 1,2
-		{=>\1 &&} emit_log_topic -e $x -l -f log --checkpoint state --require-route -p error :: bind it with: (.*) :: QUEUE: 1,2
+		{=>\1 &&} emit_log_topic -e $x -l -f log --follow=once --checkpoint state "it's a.b" :: bind it: (.*) :: QUEUE: 1,2
+		{=>\1 &&} emit_log_topic -e $x -l -f log --checkpoint state --require-route -p error :: bind it: (.*) :: QUEUE: 1,2
 
 		given make_exchange fanout && echo '{"routing_key":"k","payload":"hi"}' >log
-		{=>\1 &&} emit_log -e $x -J -f log --follow=once --checkpoint state :: bind it with: (.*) :: QUEUE: hi
+		{=>\1 &&} emit_log -e $x -J -f log --follow=once --checkpoint state :: bind it: (.*) :: QUEUE: hi
 
 		given make_exchange headers && seq 2 >log
-		{=>\1 &&} emit_log_headers -e $x -l -f log --follow=once --checkpoint state a=b :: bind it with: (.*) :: QUEUE: 1,2
+		{=>\1 &&} emit_log_headers -e $x -l -f log --follow=once --checkpoint state a=b :: bind it: (.*) :: QUEUE: 1,2
 
 		# The first run has sent the line with the key "error" too, as the message says.
 		given bound topic error && printf '%s\n' info:1 error:2 >log
@@ -374,14 +374,14 @@ follow_table() {
 @test "remedies for a call or a test that comes too early" {
 	follow_table <<-'END'
 		{rpc-call -q $q hi=>rpc-call -q $q \1 60 hi 2>err & await_log 'still trying' err && rpc-server -q $q -c 1 cat && wait $!} :: to wait for its server to start, use (.*) SECS :: hi
-		{=>\1 $x topic \2 &&} expect -e $x --body hi -- emit_log_topic -e $x a.b hi {=>&& echo passed} :: declare it beforehand, with the tested program's settings: (.*) NAME TYPE, and (--[a-z]*) unless :: passed
+		{=>\1 $x topic \2 &&} expect -e $x --body hi -- emit_log_topic -e $x a.b hi {=>&& echo passed} :: declare it beforehand as the tested program would: (.*) NAME TYPE, and (--[a-z]*) unless :: passed
 	END
 }
 
 @test "remedies for a message that the spool has saved or set aside" {
 	follow_table <<-'END'
 		given send --spool "it's kept" --port 1 --connect-timeout 0.1 -q QUEUE 1
-		{send --spool "it's kept" -q QUEUE 2=>cd / && \1} :: it stays there until you run: (.*) :: QUEUE: 1,2
+		{send --spool "it's kept" -q QUEUE 2=>cd / && \1} :: it stays there until you run, with the same connection options: (.*) :: QUEUE: 1,2
 		{send -u $AMQP_URL --spool "it's kept" -q QUEUE 2=>url=$AMQP_URL; AMQP_URL=amqp://127.0.0.1:1 \1 -u $url} :: until you run, with the same connection options: (.*) :: QUEUE: 1,2
 
 		given send --spool kept --port 1 --connect-timeout 0.1 -e amq.direct -r $q --require-route hi

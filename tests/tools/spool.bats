@@ -50,7 +50,7 @@ waiting() { find kept/new -type f | wc -l; }
 	[ "$(waiting)" -eq 0 ]
 	keep send --spool kept -q "$q" 2
 	run -0 send --spool kept -q "$q" 3
-	[ "$output" = "send: saved the message in spool 'kept': it must not overtake earlier messages in the spool; it stays there until you run: rmq spool flush $(pwd -P)/kept" ]
+	[ "$output" = "send: saved the message in spool 'kept': it must not overtake earlier messages in the spool; it stays there until you run, with the same connection options: rmq spool flush $(pwd -P)/kept" ]
 	echo 4 | send --spool kept -q "$q" -
 	[ "$(depth "$q")" = 1 ]
 	spool flush kept

@@ -195,6 +195,7 @@ set_retry_time(const struct opt *o, char *arg)
 
 static struct urls urls;
 static struct connect_state state = { &urls, &overrides };
+static struct { bool options, variable; } chosen_by;	/* what chose the broker or the login */
 static bool password_is_inherited;
 
 static void
@@ -411,7 +412,8 @@ connect_config(const char *program)
 	bool is_default = uses_default();
 	char *password;
 
-	state.needs_options = options_choose_broker() || options_choose_credentials();
+	chosen_by.options = options_choose_broker() || options_choose_credentials();
+	chosen_by.variable = !is_default && !options_choose_broker();
 	inherit_drop_defaults();
 	use_context();
 	find_management_url();
@@ -432,6 +434,14 @@ connect_config(const char *program)
 		explicit_bzero(password, strlen(password));
 	free(password);
 	return make_config(program);
+}
+
+const char *
+connect_same_options(enum connect_advised where)
+{
+	bool is_needed = chosen_by.options || (chosen_by.variable && where == ADVISED_ELSEWHERE);
+
+	return is_needed ? ", with the same connection options" : "";
 }
 
 static int64_t

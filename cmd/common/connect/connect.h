@@ -28,11 +28,20 @@ struct connect_state {
 	const struct urls	*urls;		/* with the current password */
 	const struct overrides	*overrides;
 	bool			 is_variable;	/* the environment's URL, and no option changed its address or login */
-	bool			 needs_options;	/* another command needs the same options to connect alike */
 	char			*other_user;	/* whose complete login --username replaced, or NULL */
 };
 
 const struct connect_state *connect_state(void);	/* after connect_config() */
+
+/* Where a command that a message advises will run. */
+enum connect_advised { ADVISED_HERE, ADVISED_ELSEWHERE /* without this environment, as from cron */ };
+
+/*
+ * For the end of the sentence before an advised command: ", with the same connection options" if the command would
+ * otherwise connect differently, or else "".  Call it after connect_config().
+ */
+const char *connect_same_options(enum connect_advised where);
+
 void	connect_warn(const struct urls *);	/* if a certificate there is not verified */
 struct rmq *connect_open(const struct rmq_config *);	/* a session; without memory for it the program ends */
 

@@ -195,8 +195,8 @@ advise_on_unroutable_log(const struct target *target, struct send_error *e)
 		    "--on-error=skip --reject-file FILE");
 		return;
 	}
-	sender_append(e, "declare a queue, and bind it with%s: rmq queue bind QUEUE %s",
-	    connect_state()->needs_options ? " the same connection options" : "", cmdline_word(target->exchange));
+	sender_append(e, "declare a queue, and bind it%s: rmq queue bind QUEUE %s",
+	    connect_same_options(ADVISED_HERE), cmdline_word(target->exchange));
 	if (key != NULL && *key != '\0')
 		sender_append(e, " %s", cmdline_word(key));
 }

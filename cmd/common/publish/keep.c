@@ -89,15 +89,14 @@ keep_if_offline(struct sender *s)
 	shutdown_enter(&s->shutdown, SEND_ABANDONED);
 }
 
-/* The reader of this line may be in another directory, and a spool stores no URL. */
+/* The reader of this line may have another directory and environment, and a spool stores no URL. */
 static void
 report_saved(const char *dir, const char *why)
 {
 	char absolute[PATH_MAX];
 
 	tool_warn("saved the message in spool '%s': %s; it stays there until you run%s: rmq spool flush %s", dir, why,
-	    connect_state()->needs_options ? ", with the same connection options" : "",
-	    cmdline_word(realpath(dir, absolute) != NULL ? absolute : dir));
+	    connect_same_options(ADVISED_ELSEWHERE), cmdline_word(realpath(dir, absolute) != NULL ? absolute : dir));
 }
 
 bool

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "connect/connect.h"
 #include "settle/rescue.h"
 #include "tool/disk.h"
 #include "tool/plural.h"
@@ -81,9 +82,9 @@ rescue_commit(struct rescue *r)
 		    strerror(r->error));
 		rescue_close(r);	/* the file may end with half a line, so the next message gets a new one */
 	} else {
-		tool_warn("saved a backup of %zu message%s in '%s'; send -J --restore -f FILE, with the same "
-		    "connection options, sends all of them again, also those that were not dropped", r->pending,
-		    plural(r->pending), r->path);
+		tool_warn("saved a backup of %zu message%s in '%s'; to send all of them again, also those that were "
+		    "not dropped, run%s: send -J --restore -f FILE", r->pending, plural(r->pending), r->path,
+		    connect_same_options(ADVISED_HERE));
 	}
 	r->pending = 0;
 	r->error = 0;

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "connect/connect.h"
 #include "connect/version.h"
 #include "management/text.h"
 #include "message/retry_name.h"
@@ -52,7 +53,7 @@ static bool
 is_shown(char condition, const json_t *value)
 {
 	if (condition == '?')
-		return json_is_true(value) || json_integer_value(value) > 0;
+		return json_is_true(value) || json_integer_value(value) > 0 || json_is_string(value);
 	if (condition == '!' || condition == '~')
 		return condition == '!' ? json_is_false(value) : json_is_null(value);
 	return !json_is_false(value) && !(json_is_object(value) && json_object_size(value) == 0);
@@ -61,7 +62,7 @@ is_shown(char condition, const json_t *value)
 /*
  * In the template, {NAME} is a member of the object and {} is the object itself.  A part in [brackets] is left out if
  * its first member is false or an empty object.  {?NAME}, {!NAME} and {~NAME} are such members that are not printed:
- * they must be true or positive, false, and null, respectively.
+ * the first must be true, positive or a string, the second false, and the third null.
  */
 static void
 print_line(const char *label, const char *template, const json_t *object)
@@ -242,10 +243,29 @@ print_sentence(const char *label, const char *start, const json_t *subjects)
 	free(sentence.data);
 }
 
+/* Returns a copy of the findings, in which the sentence before each command names the options that it needs. */
+static json_t *
+with_connection_advice(const json_t *findings)
+{
+	json_t *copy = text_check(json_deep_copy(findings)), *finding;
+	size_t i;
+
+	json_array_foreach(copy, i, finding) {
+		const char *text = text_member(finding, "text");
+		int before_stop = (int)strlen(text) - 1;
+
+		if (*text_member(finding, "command") != '\0')
+			text_set(finding, "text",
+			    json_sprintf("%.*s%s.", before_stop, text, connect_same_options(ADVISED_HERE)));
+	}
+	return copy;
+}
+
 static void
 print_findings(const json_t *report)
 {
-	const json_t *findings = json_object_get(report, "findings"), *checked = json_object_get(report, "checked");
+	json_t *findings = with_connection_advice(json_object_get(report, "findings"));
+	const json_t *checked = json_object_get(report, "checked");
 
 	if (json_array_size(findings) > 0)
 		print_items("findings", "{text}", findings, MAX_ITEMS, print_command);
@@ -253,6 +273,20 @@ print_findings(const json_t *report)
 		print_sentence("findings", "No problem was found with", checked);
 	print_sentence(json_array_size(findings) + json_array_size(checked) > 0 ? "" : "findings",
 	    "It was not possible to check", json_object_get(report, "unchecked"));
+	json_decref(findings);
+}
+
+static void
+print_related(const json_t *queues)
+{
+	const char *options = connect_same_options(ADVISED_HERE);
+	char template[192] = "{queue}: ready {ready}[{?held}, held {held}][, policy {policy}]"
+	    "[{?unacked}, unacked {unacked}]";
+	size_t len = strlen(template);
+
+	if (*options != '\0')
+		snprintf(template + len, sizeof template - len, "[{?command}; to count its errors, run%s:]", options);
+	print_items("retry, dead", template, queues, MAX_ITEMS, print_command);
 }
 
 void
@@ -275,8 +309,7 @@ info_print(const json_t *report)
 	    "[{?return_exchange} (return exchange; do not copy this binding)]", json_object_get(report, "bindings"));
 	print_consumers(report);
 	print_dead_letters(json_object_get(report, "dead_letters"), json_object_get(report, "related_queues"));
-	print_items("retry, dead", "{queue}: ready {ready}[{?held}, held {held}][, policy {policy}]"
-	    "[{?unacked}, unacked {unacked}]", json_object_get(report, "related_queues"), MAX_ITEMS, print_command);
+	print_related(json_object_get(report, "related_queues"));
 	if (json_array_size(missing) > 0)
 		print_list("missing", "{}", missing);
 	print_findings(report);
