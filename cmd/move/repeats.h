@@ -22,7 +22,10 @@ struct repeats {
 };
 
 void	repeats_expect(struct repeats *r, uint64_t deliveries);
-/* From now on, a delivery with a message id that was moved is a repeat, even among the initial messages. */
+/*
+ * Call it when the broker has requeued repeats that the run was holding, as after a lost channel.  They can now come
+ * before the initial messages, so every later delivery is a repeat if a copy with its message id was published.
+ */
 void	repeats_requeued(struct repeats *r);
 void	repeats_remember(struct repeats *r, const struct rmq_message *copy);
 /* Call once for each delivery; true if this run seems to have moved it before.  May call rmq_decode_properties(). */

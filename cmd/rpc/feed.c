@@ -150,7 +150,10 @@ rpc_send_lines(struct rpc_run *run)
 		read_failed(run);
 }
 
-/* The last byte is kept back for the last piece, which decides whether a newline is added. */
+/*
+ * Copies the unsent rest of a regular file to the reject file, and returns whether there was any.  One byte is held
+ * back until the end of the input, so that the last piece is not empty and shows whether a final newline is missing.
+ */
 static bool
 reject_rest_of_file(struct rpc_run *run)
 {

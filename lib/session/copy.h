@@ -11,8 +11,9 @@ bool	copy_needs_exchange(const struct rmq_message *m);
 const char *copy_obstacle(const struct rmq_message *m);	/* why the copy's routing keys cannot be kept at all, or NULL */
 bool	copy_can_name_exchange(struct rmq_bytes queue);
 /*
- * Queues a copy, like publisher_add().  If `held', it is not sent until COPY_HELD is cleared, or without an exchange,
- * until copy_readdress() is called.
+ * Adds a copy to the publisher's records, like publisher_add().  `exchange' is the return exchange through which it
+ * reaches its queue, or NULL if there is none.  If `held', its route is not decided yet, and neither it nor any later
+ * record is sent until the caller clears COPY_HELD or calls copy_readdress().
  */
 bool	copy_add(struct publisher *p, const struct rmq_message *m, const char *exchange, bool held,
 	    struct rmq_error *e);

@@ -126,7 +126,11 @@ step_accepted(struct rmq *mq, struct step *s)
 	return true;
 }
 
-/* The queue is declared again, because the broker names only the first difference. */
+/*
+ * Handles a declaration that was refused only because the existing queue states an unlimited x-delivery-limit in
+ * another way, or not at all.  It is repeated with the queue's own value.  A passive declaration would hide any other
+ * difference, as the broker's error names only the first one.
+ */
 static bool
 match_limit(struct rmq *mq, struct step *s, const struct refusal *r)
 {

@@ -39,7 +39,7 @@ struct splitter {
 	size_t		 scanned;	/* bytes that belong to the record so far */
 	size_t		 trailer;	/* trailing bytes of `scanned' that only separate records */
 	size_t		 unexpected;	/* in a malformed record, the index of the first offending byte */
-	bool		 too_deep;	/* that byte is at the limit of nesting */
+	bool		 too_deep;	/* at that byte, objects and arrays were nested to the maximum depth */
 
 	size_t		 indent;
 	unsigned	 depth;

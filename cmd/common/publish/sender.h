@@ -77,7 +77,7 @@ void	feed_start(struct sender *s);
 void	feed_session(struct sender *s);		/* publishes buffered records while the session has room */
 bool	feed_is_due(const struct sender *s);	/* whether more input is wanted, for the broker or the spool */
 struct pollfd feed_pollfd(const struct sender *s);	/* for more input; its descriptor may be -1 */
-void	feed_readable(struct sender *s);	/* call it when poll() reports that descriptor */
+void	feed_readable(struct sender *s);	/* takes in new input; call it when feed_pollfd() is ready */
 void	feed_whole(struct sender *s);		/* reads and publishes a single message whose writer has ended */
 
 void	keep_start(const char *dir);		/* creates the spool, or exits with 73 */

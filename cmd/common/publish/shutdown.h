@@ -15,7 +15,7 @@ struct send_shutdown {
 		SEND_ABANDONED	/* nothing more is awaited */
 	}		 stage;
 	int		 signal;		/* the first one, or 0 */
-	bool		 spools_at_signal;	/* shutdown_may_spool() held when that signal arrived */
+	bool		 spools_at_signal;	/* at that signal, the message was whole and could be spooled */
 	int64_t		 input_trusted_at;	/* from this time on, a signal has not truncated the input */
 	int64_t		 deadline, grace_until;
 	int64_t		 flush_until;		/* when a stopped follower holds back what is still unsent */
@@ -23,7 +23,8 @@ struct send_shutdown {
 };
 
 struct send_state {
-	bool		 up, was_up;		/* as in struct link */
+	bool		 up;			/* the session is connected and ready to publish */
+	bool		 was_up;		/* it has been so at least once in this run */
 	bool		 session_ended;		/* it has failed, and no message remains to be read for the spool */
 	bool		 failed;		/* see sender_fail() */
 	bool		 undeliverable;		/* a message is unroutable, or was nacked for good */

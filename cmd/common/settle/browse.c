@@ -182,8 +182,9 @@ apply_count(struct cursor *c, struct rmq_window w)
 }
 
 /*
- * Handles the answer to a queue count.  It can overtake a subscription's deliveries on any type of queue, so it may
- * have to wait for the next answer or for the cancel of the consumers, neither of which can.
+ * Handles the broker's count of a queue's ready messages.  That answer can arrive before deliveries that left the queue
+ * earlier, and the scan would then end too soon.  The count is therefore applied at once only if no delivery can be in
+ * flight.  Otherwise it is kept until the next count arrives or the consumers are cancelled, by when they have come.
  */
 static void
 on_count(struct browse *b, const struct rmq_event *e)
