@@ -160,7 +160,7 @@ write_reason(const char *dir, const char *which, const char *name, const char *w
 {
 	char path[PATH_MAX], *safe = escape_for(false, why, strlen(why)), *line = NULL;
 	bool ok = reason_path(path, dir, which, name) && safe != NULL && asprintf(&line, "%s\n", safe) != -1 &&
-	    save_file(path, line, 0600);
+	    save_file_for_owner(path, line);
 
 	free(safe);
 	free(line);

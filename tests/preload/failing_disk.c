@@ -81,9 +81,15 @@ fdatasync(int fildes)
 }
 
 int
+renameat(int oldfd, const char *old, int newfd, const char *new)
+{
+	return fails("rename") ? -1 : (int)syscall(SYS_renameat2, oldfd, old, newfd, new, 0);
+}
+
+int
 rename(const char *old, const char *new)
 {
-	return fails("rename") ? -1 : renameat(AT_FDCWD, old, AT_FDCWD, new);
+	return renameat(AT_FDCWD, old, AT_FDCWD, new);
 }
 
 int

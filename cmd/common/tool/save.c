@@ -18,6 +18,67 @@
 #include "tool/tool.h"
 #include "tool/trust.h"
 
+enum { PRIVATE_FILE = 0600, PRIVATE_DIRECTORY = 0700 };
+
+/* The arguments of openat(2) and its relatives that name a file. */
+struct location {
+	int		 directory;
+	const char	*name;
+};
+
+/* What a new file is to be like. */
+struct attributes {
+	mode_t	 mode;
+	bool	 exact_mode;	/* in spite of umask(2) */
+	enum owner { OWNER_CREATOR, OWNER_OF_OLD_FILE, OWNER_OF_DIRECTORY } owner;
+};
+
+static const char *
+last_component(const char *path)
+{
+	const char *slash = strrchr(path, '/');
+
+	return slash != NULL ? slash + 1 : path;
+}
+
+/*
+ * Root opens the directory, so that no change of a link can make it take an owner from one directory and create the
+ * file in another.  Other users cannot give a file away, and use the whole path.
+ */
+static struct location
+location_open(const char *path)
+{
+	const char *name = last_component(path);
+	char directory[PATH_MAX];
+	int fd;
+
+	snprintf(directory, sizeof directory, "%.*s.", (int)(name - path), path);
+	if (geteuid() != 0 || (fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC)) == -1)
+		return (struct location){ AT_FDCWD, path };
+	return (struct location){ fd, name };
+}
+
+static void
+location_close(struct location at)
+{
+	int error = errno;
+
+	if (at.directory != AT_FDCWD)
+		close(at.directory);
+	errno = error;
+}
+
+/* Callers go on after a failure, as on NFS or FAT, because a file with the wrong owner is better than none. */
+static bool
+set_owner(int fd, struct location at, enum owner owner)
+{
+	const char *source = owner == OWNER_OF_DIRECTORY ? "." : at.name;
+	struct stat st;
+
+	return owner != OWNER_CREATOR && at.directory != AT_FDCWD &&
+	    fstatat(at.directory, source, &st, AT_SYMLINK_NOFOLLOW) == 0 && fchown(fd, st.st_uid, st.st_gid) == 0;
+}
+
 static bool
 write_all(int fd, const char *text)
 {
@@ -74,12 +135,14 @@ restore_mode(int fd, mode_t mode)
 }
 
 static int
-write_new(const char *path, const char *text, mode_t mode, bool keep_mode)
+write_new(struct location at, const char *draft, const char *text, struct attributes wanted)
 {
-	int fd = open(path, O_WRONLY | O_CLOEXEC | O_NOCTTY | O_CREAT | O_EXCL, mode);
+	int fd = openat(at.directory, draft, O_WRONLY | O_CLOEXEC | O_NOCTTY | O_CREAT | O_EXCL, wanted.mode);
 
-	return written(fd, fd != -1 && (!keep_mode || restore_mode(fd, mode)) && write_all(fd, text) &&
-	    disk_sync(fd) == DISK_DONE && disk_flush(fd));
+	if (fd == -1 || (wanted.exact_mode && !restore_mode(fd, wanted.mode)))
+		return written(fd, false);
+	(void)set_owner(fd, at, wanted.owner);
+	return written(fd, write_all(fd, text) && disk_sync(fd) == DISK_DONE && disk_flush(fd));
 }
 
 void
@@ -99,18 +162,35 @@ save_directory(const char *path)
 {
 	char parent[PATH_MAX];
 
-	if (mkdir(path, 0700) == -1)
+	if (mkdir(path, PRIVATE_DIRECTORY) == -1)
 		return errno == EEXIST;
 	if (snprintf(parent, sizeof parent, "%s/../", path) < PATH_MAX)
 		save_name(parent);
 	return true;
 }
 
+bool
+save_directory_for_owner(const char *path)
+{
+	struct location at = location_open(path);
+	bool created = mkdirat(at.directory, at.name, PRIVATE_DIRECTORY) == 0;
+	int fd = created ? openat(at.directory, at.name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC) : -1;
+
+	if (fd != -1) {
+		(void)set_owner(fd, at, OWNER_OF_DIRECTORY);
+		close(fd);
+	}
+	location_close(at);
+	if (created)
+		save_name(path);
+	return created || errno == EEXIST;
+}
+
 /* In the same directory, and as nobody else calls a file, another process neither. */
 static bool
 name_draft(const char *path, char draft[PATH_MAX])
 {
-	const char *slash = strrchr(path, '/'), *name = slash != NULL ? slash + 1 : path;
+	const char *name = last_component(path);
 
 	return snprintf(draft, PATH_MAX, "%.*s.%s.%ld" SAVE_DRAFT, (int)(name - path), path, name, (long)getpid()) <
 	    PATH_MAX;
@@ -118,27 +198,38 @@ name_draft(const char *path, char draft[PATH_MAX])
 
 /* It is locked before anybody can find it; where a file system has no locks there is none. */
 static int
-replace(const char *path, const char *text, mode_t mode, bool keep_mode)
+replace_at(struct location at, const char *text, struct attributes wanted)
 {
 	char beside[PATH_MAX];
 	int fd, why;
 
-	if (!name_draft(path, beside)) {
+	if (!name_draft(at.name, beside)) {
 		errno = ENAMETOOLONG;
 		return -1;
 	}
 	/* One that a killed process with this number has left. */
-	(void)unlink(beside);
-	fd = write_new(beside, text, mode, keep_mode);
+	(void)unlinkat(at.directory, beside, 0);
+	fd = write_new(at, beside, text, wanted);
 	if (fd != -1)
 		(void)disk_lock(fd, LOCK_EX);
-	if (fd == -1 || rename(beside, path) == -1) {
+	if (fd == -1 || renameat(at.directory, beside, at.directory, at.name) == -1) {
 		why = errno;
-		(void)unlink(beside);
+		(void)unlinkat(at.directory, beside, 0);
 		errno = why;
 		return written(fd, false);
 	}
-	save_name(path);
+	return fd;
+}
+
+static int
+replace(const char *path, const char *text, struct attributes wanted)
+{
+	struct location at = location_open(path);
+	int fd = replace_at(at, text, wanted);
+
+	location_close(at);
+	if (fd != -1)
+		save_name(path);
 	return fd;
 }
 
@@ -153,9 +244,10 @@ save_locked(const char *path, const char *text, mode_t mode)
 	if (trust_is_descriptor(real))
 		return append_to(real, text);
 	if (lstat(real, &st) == -1)
-		return errno == ENOENT ? replace(real, text, mode, false) : -1;
+		return errno == ENOENT ? replace(real, text, (struct attributes){ .mode = mode }) : -1;
 	if (S_ISREG(st.st_mode))
-		return replace(real, text, st.st_mode & 0777, true);
+		return replace(real, text, (struct attributes){
+		    .mode = st.st_mode & 0777, .exact_mode = true, .owner = OWNER_OF_OLD_FILE });
 	return append_to(real, text);
 }
 
@@ -194,6 +286,14 @@ bool
 save_file(const char *path, const char *text, mode_t mode)
 {
 	int fd = save_locked(path, text, mode);
+
+	return fd != -1 && close_after(fd, true);
+}
+
+bool
+save_file_for_owner(const char *path, const char *text)
+{
+	int fd = replace(path, text, (struct attributes){ .mode = PRIVATE_FILE, .owner = OWNER_OF_DIRECTORY });
 
 	return fd != -1 && close_after(fd, true);
 }

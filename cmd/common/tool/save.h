@@ -11,8 +11,9 @@
 
 /*
  * Puts the text in place of what the file had: written beside it, synced, renamed, and the directory synced; a file
- * that was there keeps its mode.  What is no regular file (a pipe, /dev/stderr) is written to as it is.  What another
- * user may have laid there is EACCES (see trust.h).  false: errno tells why, and nothing has changed.
+ * that was there keeps its mode, and under root also its owner and group.  What is no regular file (a pipe,
+ * /dev/stderr) is written to as it is.  What another user may have laid there is EACCES (see trust.h).  false: errno
+ * tells why, and nothing has changed.
  */
 bool	save_file(const char *path, const char *text, mode_t);
 /*
@@ -29,5 +30,11 @@ bool	save_last_byte(const char *path, int *last);
 void	save_name(const char *path);
 /* Creates a private directory unless the name exists, and syncs it like save_name().  Sets errno on failure. */
 bool	save_directory(const char *path);
+/*
+ * Like save_file() and save_directory(), but what root creates gets the owner and group of the directory that holds it.
+ * The file is private, and replaces whatever has its name, even a link.
+ */
+bool	save_file_for_owner(const char *path, const char *text);
+bool	save_directory_for_owner(const char *path);
 
 #endif

@@ -24,12 +24,13 @@ static const char *trap;	/* what a link leads to that is made as soon as the dra
 
 /* In place of the C library's: save_file() removes a draft, and somebody is faster than what it does next. */
 int
-unlink(const char *path)
+unlinkat(int fd, const char *name, int flag)	/* NOLINT(readability-inconsistent-declaration-parameter-name) */
 {
-	int result = unlinkat(AT_FDCWD, path, 0);
+	int result = unlink(name);	/* all files are in the working directory */
 
+	(void)flag;
 	if (trap != NULL)
-		assert_int_equal(symlink(trap, path), 0);
+		assert_int_equal(symlinkat(trap, fd, name), 0);
 	trap = NULL;
 	return result;
 }

@@ -13,8 +13,6 @@
 #include "tool/save.h"
 #include "tool/trust.h"
 
-enum { OWN_FILE = 0600 };
-
 bool
 store_path(char path[static PATH_MAX], const char *dir, const char *shelf, const char *name)
 {
@@ -42,7 +40,7 @@ store_open(const char *dir, bool make)
 	if ((make && !save_directory(dir)) || !is_sound(dir))
 		return false;
 	for (size_t i = 0; i < sizeof shelves / sizeof shelves[0]; i++)
-		if (!store_path(path, dir, ".", shelves[i]) || !save_directory(path) || !is_sound(path))
+		if (!store_path(path, dir, ".", shelves[i]) || !save_directory_for_owner(path) || !is_sound(path))
 			return false;
 	return true;
 }
@@ -103,5 +101,5 @@ store_put(const char *dir, const char *text)
 	char name[64], path[PATH_MAX];
 
 	make_name(name, sizeof name);
-	return store_path(path, dir, STORE_NEW, name) && save_file(path, text, OWN_FILE);
+	return store_path(path, dir, STORE_NEW, name) && save_file_for_owner(path, text);
 }
