@@ -84,12 +84,14 @@ as_other() { # PROGRAM [ARG...]
 	[ "$(grep -Eo '^(fchown|fsync|rename)' calls | xargs)" = 'fchown fsync rename fsync' ]
 }
 
-@test "a root that may not change owners still saves the message" {
+@test "a root that may not change owners still saves the message, and chown -R then repairs the spool" {
 	setpriv --bounding-set -chown true || skip "cannot drop a capability"
 	run -0 setpriv --bounding-set -chown send "${offline[@]}" --spool theirs -q "$q" one
 	[ "${#lines[@]}" -eq 1 ]
 	[ "$(owners theirs/new)" = "0:$(id -g)" ]
-	run -0 spool flush theirs
+	run -66 as_other spool flush theirs
+	chown -R "$other" theirs
+	run -0 as_other spool flush theirs
 	[ "$(receive -q "$q" --until-empty)" = one ]
 }
 
