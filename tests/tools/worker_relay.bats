@@ -89,6 +89,29 @@ no_line_is_lost() {
 	no_line_is_lost
 }
 
+# The handler enlarges its pipe, so most of the job's 900 kB are still there when it answers.  The reader takes
+# the 900 kB that the handler prints at its start, and then half of the job's.
+# bats test_tags=core
+@test "a job that prints more than the worker buffers is not acknowledged before its last line is written" {
+	install /dev/stdin handler <<-'END'
+		#!/bin/sh
+		/usr/bin/python3 -S -c 'import fcntl; fcntl.fcntl(1, fcntl.F_SETPIPE_SZ, 1 << 20)'
+		seq -f %099g 9000
+		while read -r id _; do seq -f %099g 9000; echo "$id 0 result" >&3; echo >>log; done
+	END
+	mkfifo pipe
+	spawn reader sh -c 'exec <pipe; exec ./linger'
+	spawn w sh -c 'exec "$@" >pipe' sh worker -q "$queue" --forward "$next" --resident --grace 1 -- ./handler
+	timeout 60 head -c 900000 pipe >printed
+	put a
+	await 10 has_run 1
+	timeout 60 head -c 450000 pipe >>printed
+	kill -TERM "$w_pid"
+	expect_status 75 w
+	await_depth 10 1 "$queue"
+	[ "$(depth "$next")" = 0 ]
+}
+
 @test "a killed worker loses no line of a job that it has acknowledged" {
 	spawn_with_stalled_reader
 	kill -KILL "$w_pid"
