@@ -86,12 +86,20 @@ has_passed() { grep -qs "\"records\": $1," state; } # LINES
 	END
 }
 
+# The slow line makes the mark pass in the middle of the run, because its end syncs both files anyway.
 @test "the output and the reject file are synced before the mark passes them" {
 	need_ptrace
-	write_input a bad
-	run -1 env ASAN_OPTIONS="$ASAN_OPTIONS:detect_leaks=0" strace -y -e 'trace=/sync,/rename' -o calls \
+	write_input a bad slow
+	spawn caller env ASAN_OPTIONS="$ASAN_OPTIONS:detect_leaks=0" strace -y -s 4096 -e 'trace=/sync,/^p?write' -o calls \
 		sh -c 'exec rpc-call "$@" >>results' sh "${options[@]}"
-	[[ $(<calls) == *sync*/results\>*rename* && $(<calls) == *sync*/failed\>*rename* ]]
+	await 10 has_passed 2
+	touch go
+	expect_status 1 caller
+	sed '/"records\\": 2,/q' calls >before
+	run -1 grep slow before
+	for file in results failed; do
+		grep -F "/$file>" before | tail -n 1 | grep -E '^f(data)?sync'
+	done
 }
 
 @test "a reply that cannot be written, or a line that cannot be rejected, is not passed" {
