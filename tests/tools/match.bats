@@ -73,7 +73,7 @@ peek() { receive --peek -q "$q" "$@"; }
 }
 
 @test "a transform without output fails, unless the body is empty" {
-	run -65 receive -q "$q" -c 1 --transform true
+	run -65 timeout --foreground 60 receive -q "$q" -c 1 --transform true # the end of -W would give 65 too
 	[ "$output" = 'receive: cannot transform a message: the command printed nothing' ]
 	[ "$(receive -q "$q" -c 1 -W 60)" = "$body" ]
 	send -q "$q" ''

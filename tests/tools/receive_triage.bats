@@ -86,7 +86,7 @@ count_by() { receive -q "$q" --peek --count-by "$@"; }
 	run -127 receive -q "$q" --until-empty --transform ./missing
 	run -65 --separate-stderr receive -q "$q" --until-empty --transform gunzip
 	[ "$output" = one ]
-	[ "$(receive -q "$q" -c 1)" = plain ]
+	[ "$(receive -q "$q" -c 1 -W 60)" = plain ]
 	run -0 receive -q "$q" --until-empty --transform gunzip
 	[ "$output" = three ]
 	[ "$(depth "$q")" -eq 0 ]
@@ -94,7 +94,7 @@ count_by() { receive -q "$q" --peek --count-by "$@"; }
 
 @test "a checkpoint stays before a message whose transform failed" {
 	seq 5 | send -q "$q" -l --queue-type=stream
-	run -65 receive -q "$q" --checkpoint state --judge 'grep -qv 2' --transform 'grep -v 4'
+	run -65 receive -q "$q" --checkpoint state -W 60 --judge 'grep -qv 2' --transform 'grep -v 4'
 	receive -q "$q" --checkpoint state -c 2 -W 30 | cmp - <(seq 4 5)
 }
 
