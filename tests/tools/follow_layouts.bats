@@ -366,6 +366,19 @@ save() { # FILTER...
 	diff /dev/null sender.err
 }
 
+@test "a log that is replaced by an older copy is not sent again, and its new lines are" {
+	seq 2000 >older
+	seq 4000 >app.log
+	start
+	receive -q "$q" -c 4000 -W 60 | cmp - app.log
+	await 10 grep -qs "\"offset\": $(wc -c <app.log)," state
+	mv older app.log
+	await 10 sh -c "jq -e '.files[-1] | .live and .size == $(wc -c <app.log)' state"
+	echo new >>app.log
+	arrives new
+	diff /dev/null sender.err
+}
+
 @test "a log that an editor changed is sent again, with a warning" {
 	seq 4 >app.log
 	start

@@ -92,6 +92,19 @@ setup() {
 	[ "$(find . -type f | wc -l)" -eq $((n + 1)) ]
 }
 
+# LeakSanitizer does not work under a tracer.
+@test "a file system without hard links gets every file, and none is replaced" {
+	mkdir files
+	echo mine >files/taken
+	declare_queue "$q"
+	for id in free taken; do publish_pika '' "$q" "I am $id" "{\"message_id\": \"$id\"}"; done
+	ASAN_OPTIONS=$ASAN_OPTIONS:detect_leaks=0 strace -qq -o calls -e trace=linkat -e inject=linkat:error=EPERM \
+		receive -q "$q" --output-dir files --name=message-id -c 2 -W 60
+	grep -q INJECTED calls
+	[ "$(<files/free), $(<files/taken), $(cat files/20*)" = 'I am free, mine, I am taken' ]
+	[ "$(find files -type f | wc -l) $(depth "$q")" = '3 0' ]
+}
+
 @test "a name that is taken is not taken away, and no link is followed" {
 	mkdir files
 	echo mine >precious

@@ -522,6 +522,22 @@ pause_worker() { # OPTION...
 }
 
 # bats test_tags=slow
+@test "what an unhealthy worker holds beyond --count is requeued when it recovers" {
+	for name in "$queue" "$queue.other"; do queue declare "$name"; done
+	touch down
+	start w -q "$queue.other" -c 1
+	await_outage w
+	for name in "$queue" "$queue.other"; do
+		send -q "$name" "$name"
+		await_depth 60 0 "$name"
+	done
+	rm down
+	expect_status 0 w
+	[ "$(wc -l <runs)" = 1 ]
+	await 60 holds 1 "$queue" "$queue.other"
+}
+
+# bats test_tags=slow
 @test "an unhealthy worker decides for each of its queues" {
 	queue declare "$queue.other"
 	leaves_to_peer quorum -q "$queue.other"
