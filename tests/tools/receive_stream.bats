@@ -173,3 +173,38 @@ setup() {
 	[[ $output == "receive: cannot consume from queue '$q.classic': PRECONDITION_FAILED - invalid arg 'x-stream-offset' "* ]]
 	run -78 receive -q "$q.classic" --stream-filter red
 }
+
+@test "an offset that looks like a time or date gets advice if nothing arrives" {
+	local now day offset advice
+	now=$(date +%s) day=$(date +%F)
+	while read -r offset advice; do
+		run -0 --separate-stderr receive -q "$q" --offset "$offset" --until-empty
+		[ -z "$output" ]
+		[ "${stderr:?}" = "receive: warning: $offset is taken as an offset in the stream; if you mean a $advice" ]
+	done <<-END
+		$now time, write --offset=@$now
+		${now}123 time, write --offset=@$now
+		${day//-/} date, write --offset=$day
+		${day//-/}0730 date, write --offset=${day}T07:30:00
+	END
+	run -0 on_terminal "receive -q $q --offset $now --until-empty"
+	[ "$(grep -c 'is taken as an offset' <<<"$output")" = 1 ]
+}
+
+@test "an offset gets no advice if it is no recent time, is overridden, or is not why nothing arrives" {
+	local now offset
+	now=$(date +%s)
+	for offset in 1000000000 20261399 19990101; do
+		run -0 receive -q "$q" --offset "$offset" --until-empty
+		[ -z "$output" ]
+	done
+	run -0 receive -q "$q" --offset "$now" --offset next --until-empty
+	[[ $output != *'is taken as an offset'* ]]
+	receive -q "$q" --checkpoint state --offset 99 -c 1
+	run -0 receive -q "$q" --checkpoint state --offset "$now" --until-empty
+	[ -z "$output" ]
+	run -0 on_terminal "receive -q $q --checkpoint state --offset $now --until-empty"
+	[[ $output != *'is taken as an offset'* ]]
+	run -67 receive -q "$q.missing" --declare=none --offset "$now"
+	[[ $output != *'is taken as an offset'* ]]
+}

@@ -165,6 +165,8 @@ follow_table() {
 		given stream
 		receive -q $q -c 2 {--tail 2=>\1 -2} :: on a stream, (--offset) -N :: 2 3
 		tty receive -q $q {--until-empty=>\1 -c 3} :: add (--offset=first) :: 1 2 3
+		receive -q $q {--offset $(date +%s -d '1 hour ago') --until-empty=>\1 -c 3} :: a time, write (--offset=@[0-9]+)$ :: 1 2 3
+		receive -q $q {--offset $(date +%Y%m%d -d yesterday) --until-empty=>\1 -c 3} :: a date, write (--offset=.*)$ :: 1 2 3
 		{move $q TARGET=>\1 -q $q -c 3} :: (receive --offset=first) :: 1 2 3
 		{worker -q $q -c 1 cat=>\1 -q $q -c 3} :: (receive --offset=first) :: 1 2 3
 	END

@@ -100,6 +100,8 @@ report_unexamined(const struct receiver *r)
 	match_report(r->plan->filters);
 	summary_report();
 	scan_report(&r->scan, summary_wanted() ? SCAN_COUNTS : purpose);
+	if (r->ready_in_time && !r->got_delivery)
+		stream_warn_of_time_as_offset();
 	if (r->peek != NULL)
 		return;
 	for (size_t i = 0; i < r->what->nqueues; i++)

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* See stream.h. */
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -11,6 +12,7 @@
 #include "message/declare.h"
 #include "message/headers.h"
 #include "message/pairs.h"
+#include "tool/date.h"
 #include "tool/tool.h"
 
 static opt_set set_offset;
@@ -19,6 +21,7 @@ static const char	*filter, *checkpoint;	/* --stream-filter and --checkpoint; NUL
 static bool		 match_unfiltered;
 static bool		 offset_implied;	/* stream_insist() added the offset; the user gave none */
 static int64_t		 lookback;		/* the N of --offset -N, or 0 */
+static uint64_t		 bare_offset;		/* the N of --offset N, or 0 */
 
 const struct opt opt_stream[] = {
 	{ .help = "Streams" },
@@ -39,20 +42,39 @@ const struct opt opt_stream[] = {
 static const char *
 set_offset(const struct opt *o, char *arg)
 {
+	bool is_number = arg[strspn(arg, "0123456789+. \t\r\n")] == '\0';
 	const char *wrong = NULL;
 
 	(void)o;
 	lookback = -strtonum(arg, -INT64_MAX, -1, NULL);
+	bare_offset = is_number ? strtoull(arg, NULL, 10) : 0;
 	if (lookback > 0)	/* lookback.h overrides this argument */
 		wrong = pairs_add_typed(&consumer_arguments, STREAM_OFFSET, RMQ_STRING, "first");
 	else if (strcmp(arg, "first") == 0 || strcmp(arg, "last") == 0 || strcmp(arg, "next") == 0)
 		wrong = pairs_add_typed(&consumer_arguments, STREAM_OFFSET, RMQ_STRING, arg);
-	else if (arg[strspn(arg, "0123456789+. \t\r\n")] == '\0')
+	else if (is_number)
 		wrong = pairs_add_typed(&consumer_arguments, STREAM_OFFSET, RMQ_INT64, arg);
 	else if (age_add(&consumer_arguments, STREAM_OFFSET, arg) != NULL)
 		wrong = pairs_add_typed(&consumer_arguments, STREAM_OFFSET, RMQ_TIMESTAMP, arg);
 	return wrong == NULL ? NULL : "not first, last, next, an offset, -N for the last N messages, "
 	    "a time (2026-11-23T07:00:00Z) or an age (1h)";
+}
+
+void
+stream_warn_of_time_as_offset(void)
+{
+	uint64_t seconds = date_seconds(bare_offset);
+	char text[DATE_TEXT];
+	struct rmq_date date;
+
+	if (bookmark_resumes())
+		return;
+	if (date_is_recent(seconds))
+		tool_warn("warning: %" PRIu64 " is taken as an offset in the stream; if you mean a time, write "
+		    "--offset=@%" PRIu64, bare_offset, seconds);
+	else if (date_expand(bare_offset, text) && rmq_date_parse(text, &date) && date_is_recent(date.seconds))
+		tool_warn("warning: %" PRIu64 " is taken as an offset in the stream; if you mean a date, write "
+		    "--offset=%s", bare_offset, text);
 }
 
 void

@@ -26,6 +26,8 @@ struct stream {
 
 void	stream_insist(void);	/* adds a default x-stream-offset, so that the broker refuses other queue types */
 void	stream_check(void);			/* checks the stream options; exits with status 64 if they are wrong */
+/* Warns if the number of --offset looks like a recent time or date, unless a checkpoint overrides it. */
+void	stream_warn_of_time_as_offset(void);
 const char *stream_checkpoint(void);		/* returns the file of --checkpoint, or NULL */
 bool	stream_filters(void);			/* whether --stream-filter is given */
 bool	stream_expected(void);			/* whether the options imply that the queues are streams */
