@@ -346,16 +346,32 @@ random_bytes() { # COUNT [VARIANT]
 	head -c "$1" /dev/zero | openssl enc -aes-128-ctr -K "$(printf %032x "$RMQ_SEED")" -iv "$(printf %016x "${2:-0}" 0)"
 }
 
+# A quorum queue of RabbitMQ 4.3 sometimes loses the timer of its consumer timeouts, and sets it again only at its next
+# event. This makes the queues of the virtual host check their timers four times a second, for as long as it exists.
+keep_timers_set() {
+	if limits_classic || ! "$broker" can ctl; then return 0; fi
+	"$broker" ctl eval "spawn(fun Check() ->
+		[ra:cast_aux_command(amqqueue:get_pid(Q), eval) ||
+			Q <- rabbit_amqqueue:list(<<\"$VHOST\">>), amqqueue:get_type(Q) == rabbit_quorum_queue],
+		timer:sleep(250),
+		rabbit_vhost:exists(<<\"$VHOST\">>) andalso Check() end)." >/dev/null
+}
+
 # How long the broker waits for an acknowledgement, and how often it looks at the clock.
-be_impatient() { # MS TICK [QUORUM_TICK]
-	impatient=1
+set_consumer_timeout() { # MS TICK [QUORUM_TICK]
 	"$broker" ctl eval "application:set_env(rabbit, consumer_timeout, $1),
 		application:set_env(rabbit, channel_tick_interval, $2),
 		application:set_env(rabbit, quorum_tick_interval, ${3:-$2})." >/dev/null
 }
 
+be_impatient() { # MS TICK [QUORUM_TICK]
+	impatient=1
+	set_consumer_timeout "$@"
+	keep_timers_set
+}
+
 be_patient() { # unless it is
-	if [ -n "${impatient:-}" ]; then be_impatient 1800000 60000 5000; fi
+	if [ -n "${impatient:-}" ]; then set_consumer_timeout 1800000 60000 5000; fi
 	impatient=
 }
 

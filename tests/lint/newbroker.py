@@ -7,7 +7,7 @@ import re
 import sys
 from pathlib import Path
 
-HELPERS = {"can_delay", "limits_classic", "be_impatient"}
+HELPERS = {"can_delay", "limits_classic", "be_impatient", "keep_timers_set"}
 SKIPS_ON_NEW = re.compile(r"^\t(limits_classic \|\||! can_delay \|\||can_delay &&) skip ", re.M)
 COMMENT = re.compile(r"(?<!\S)#.*")
 BODY = r"(?P<body>[^\n]*\}(?: +#[^\n]*)?$|.*?^\}$)"  # on one line, or up to a brace in the first column

@@ -59,6 +59,7 @@ use_mock() { # STATE
 # bats test_tags=slow,newbroker
 @test "a consumer of a quorum queue exceeds its timeout, alone or beside one that works" {
 	can_delay || skip 'before RabbitMQ 4.3, the timeout closes the channel'
+	keep_timers_set
 	fill alone 10 --queue-type quorum --arg x-consumer-timeout=2000
 	fill beside 5000 --queue-type quorum --arg x-consumer-timeout=5000
 	consume alone hold 3
