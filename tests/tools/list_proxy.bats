@@ -106,6 +106,8 @@ ready_is() { # COUNT ARG...
 	run -76 queue list
 	[[ $output == *"; pass the server's CA with --tls-ca, in one file with the broker's if they differ" ]]
 	SSL_CERT_FILE=$tls/ca.pem queue list
+	SSL_CERT_FILE=$(<"$tls/ca.pem") run -78 queue list
+	[[ $output == *": SSL_CERT_FILE and SSL_CERT_DIR need a file name, not the file's contents" ]]
 	mkdir trusted
 	cp "$tls/ca.pem" trusted
 	openssl rehash trusted

@@ -74,6 +74,37 @@ converts() { # FORMAT COMMAND OPTION... FILE
 	refuses 'key values mismatch' --tls-cert client.pem --tls-key server.key
 }
 
+@test "a file's contents in place of its name are refused, and never repeated" {
+	local key option parameter needed="needs a file name, not the file's contents"
+	key=$(<client.key)
+	for option in tls-ca tls-cert tls-key cacert cert key; do
+		run -64 try "--$option" "$key"
+		[[ $output == "send: --"+([a-z-])": $needed (see send --help)" ]]
+	done
+	run -64 send --tls-key="Bag Attributes $key" x
+	[ "$output" = "send: --tls-key: $needed (see send --help)" ]
+	for parameter in cacertfile certfile keyfile; do
+		run -64 send -u "amqps://127.0.0.1:1?$parameter=$(jq -sRr @uri client.key)" x
+		[[ $output == *"--url: parameter $parameter is not a file name, but the file's contents" ]]
+	done
+	AMQP_URL="amqps://127.0.0.1:1?keyfile=$key" run -78 send x
+	[ "$output" = "send: cannot use the URL of AMQP_URL: a certificate or key needs a file name, not the file's contents" ]
+	run -64 move --target-url "amqps://127.0.0.1:1?keyfile=$key" tls_files
+	[[ $output == *"$needed"* && $output != *BEGIN* ]]
+
+	mkdir rmq-tools
+	(umask 077 && printf '[a]\ntls-key = %s\n' "$key" >rmq-tools/config)
+	XDG_CONFIG_HOME=$PWD run -78 send --context a x
+	[ "$output" = "send: cannot use line 2 of $PWD/rmq-tools/config: --tls-key: $needed" ]
+
+	# shellcheck disable=SC2016 # for the terminal's shell
+	run on_terminal 'send --port 1 --connect-timeout 1ms x --tls-key "$(cat client.key)" --cert="$(cat client.pem)"'
+	[[ $output == *'you probably meant: '*' --tls-key PEM --cert=PEM x'* && $output != *BEGIN* ]]
+
+	mv client.key ./--BEGIN.key
+	accepts --tls-cert client.pem --tls-key ./--BEGIN.key
+}
+
 @test "PEM from a pipe is accepted, and a FIFO that was refused is not opened again" {
 	accepts --tls-ca <(cat ca.pem) --tls-cert <(cat client.pem) --tls-key <(cat client.key)
 	mkfifo fifo

@@ -230,6 +230,8 @@ describe(CURLcode code, const char *details)
 		return "nothing listens there (enable the plugin rabbitmq_management, or use --management-url)";
 	if (code == CURLE_UNSUPPORTED_PROTOCOL && *proxy_variable == '\0')
 		return "the reply is not HTTP (is that the AMQP port, or one for https?)";
+	if (strstr(details, RMQ_PEM_BEGIN) != NULL)	/* libcurl repeats the variables; options have been checked */
+		return "SSL_CERT_FILE and SSL_CERT_DIR need a file name, not the file's contents";
 	return *details != '\0' ? details : curl.strerror(code);
 }
 

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <rmq_data.h>
+
 #include "tool/cmdline.h"
 #include "tool/escape.h"
 #include "tool/tool.h"
@@ -71,21 +73,32 @@ cmdline_filter(const char *text, bool is_grep)
 	return cmdline_word(condition);
 }
 
-/* Quotes an argument, but replaces a password, or a URL that may contain one, with a placeholder. */
+/* What stands for an argument that may hold a secret, or NULL. */
+static const char *
+placeholder(const char *word)
+{
+	if (strstr(word, "://") != NULL && (strchr(word, '@') != NULL || strstr(word, "password=") != NULL))
+		return "URL";
+	if (strncmp(word, "--password=", strlen("--password=")) == 0)
+		return "PASSWORD";
+	return strstr(word, RMQ_PEM_BEGIN) != NULL ? "PEM" : NULL;
+}
+
+/* Quotes an argument, but replaces a password, a private key, or a URL that may contain one, with a placeholder. */
 static char *
 quote_without_secret(const char *previous, const char *word)
 {
-	bool is_url = strstr(word, "://") != NULL && (strchr(word, '@') != NULL || strstr(word, "password=") != NULL);
+	const char *instead = placeholder(word);
 	size_t kept = 0;
 	char *text;
 
 	if (strcmp(previous, "--password") == 0)
 		return strdup("PASSWORD");
-	if (!is_url && strncmp(word, "--password=", strlen("--password=")) != 0)
+	if (instead == NULL)
 		return cmdline_quote(word);
-	if (word[0] == '-')
+	if (word[0] == '-' && strstr(word, RMQ_PEM_BEGIN) != word)
 		kept = word[1] == '-' ? strcspn(word, "=:") + 1 : 2;
-	return asprintf(&text, "%.*s%s", (int)kept, word, is_url ? "URL" : "PASSWORD") != -1 ? text : NULL;
+	return asprintf(&text, "%.*s%s", (int)kept, word, instead) != -1 ? text : NULL;
 }
 
 bool

@@ -7,6 +7,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include <rmq_data.h>
+
 #include "tool/abbreviation.h"
 #include "tool/opt.h"
 #include "tool/opt_override.h"
@@ -249,6 +251,8 @@ apply(struct parser *p, const struct opt *o, bool spelled, char *value)
 		return 0;
 	}
 	p->error->no_memory = strcmp(wrong, opt_no_memory) == 0;
+	if (strstr(shown, RMQ_PEM_BEGIN) != NULL)
+		return complain(p, "%s: %s", spelled ? label(o) : letter, wrong);
 	return complain(p, "%s%s%.*s%s: %s", spelled ? label(o) : letter, value == NULL ? "" : spelled ? "=" : " ",
 	    SHOWN, shown, strlen(shown) > SHOWN ? "..." : "", wrong);
 }
