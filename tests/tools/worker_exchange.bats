@@ -52,7 +52,9 @@ delete_unused() { await_consumers 60 0 "$1" && drop "$1"; } # QUEUE
 
 @test "the exchange follows the rules of receive-logs" {
 	run -64 worker -e "$name" -r key ./note
-	[[ $output == *"a fanout exchange ignores keys such as 'key'; add --type=direct or --type=topic"* ]]
+	[[ $output == *"exchange '$name' does not exist, so its application must start first (to wait for it, add --declare=passive --keep-trying); to create it, add --type=direct or --type=topic"* ]]
+	run -64 worker -e "$name" -q "$name" -r key ./note
+	[[ $output == *"must start first; to create it, add --type=direct or --type=topic"* ]]
 	run -67 worker -e "$name" --declare passive ./note
 	run -64 worker -e "$name" --type direct ./note
 	[[ $output == *'needs at least one routing key (-r)'* ]]

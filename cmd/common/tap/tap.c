@@ -107,9 +107,20 @@ keys_advice(const struct tap *t)
 		return "omit -r";
 	if (!t->named)
 		return "omit the keys to read 'logs', or add --type=topic to read 'topic_logs'";
-	if (t->missing || type == NULL || kind_of(type) != TAP_FANOUT)
+	if (type == NULL || kind_of(type) != TAP_FANOUT)
 		return "add --type=direct or --type=topic";
 	return "omit the keys";
+}
+
+/* --declare=passive would never create a named queue, so waiting is advised only for a temporary one. */
+static _Noreturn void
+refuse_keys(const struct tap *t)
+{
+	if (t->missing)
+		tool_usage("exchange '%s' does not exist, so its application must start first%s; to create it, "
+		    "add --type=direct or --type=topic", t->exchange,
+		    t->queue == NULL ? " (to wait for it, add --declare=passive --keep-trying)" : "");
+	tool_usage("a fanout exchange ignores keys such as '%s'; %s", *t->keys, keys_advice(t));
 }
 
 void
@@ -121,7 +132,7 @@ tap_check(struct tap *t)
 	if (t->type != NULL)
 		t->kind = kind_of(t->type);
 	if (t->kind == TAP_FANOUT && t->nkeys > 0)
-		tool_usage("a fanout exchange ignores keys such as '%s'; %s", *t->keys, keys_advice(t));
+		refuse_keys(t);
 	if ((t->kind == TAP_DIRECT || t->kind == TAP_TOPIC) && t->nkeys == 0 && !binds_wildcard(t) && !t->like_fanout)
 		tool_usage("needs at least one %s",
 		    t->key_name != NULL ? t->key_name : t->kind == TAP_DIRECT ? "severity" : "pattern");
