@@ -37,7 +37,7 @@ static const struct tool tool = {
 	.about = "print the messages of a queue",
 	.groups = { options, opt_consume, opt_hooks, opt_consumer, opt_delivery_limit, opt_stream, opt_peek, opt_limit,
 	    opt_until_done, opt_output, opt_output_file, opt_declare, opt_connect },
-	.examples = { "@ -q orders --until-empty", "@ -q orders -J -c 2 > orders.json" },
+	.examples = { "@ -q orders --until-empty", "@ -q orders --peek --until-done -J > all-orders.json" },
 };
 
 /* Who only wants what is there gets no new queue without --declare, nor who reads a stream. */
