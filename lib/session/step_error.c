@@ -53,6 +53,13 @@ wrong_type(struct rmq *mq, const struct step *s, int code, const char *type)
 	return false;
 }
 
+/* A queue with arguments is left out, because its dead-letter exchange needs other permissions. */
+static bool
+creates_missing_queue(const struct step *s)
+{
+	return s->request.kind == STEP_QUEUE && s->history.was_missing && rmq_table_count(s->history.arguments) == 0;
+}
+
 bool
 step_error_fail(struct rmq *mq, const struct step *s, enum rmq_status status, const struct refusal *r)
 {
@@ -66,6 +73,8 @@ step_error_fail(struct rmq *mq, const struct step *s, enum rmq_status status, co
 		return not_durable(mq, s, r);
 	if (s->attempt.denied && r->code == AMQP_NOT_FOUND)
 		advice = ", and the user lacks the configure permission to create it";
+	if (r->code == AMQP_ACCESS_REFUSED && creates_missing_queue(s))
+		advice = "; the queue may be missing, and the user lacks the configure permission to create it";
 	if (s->attempt.passive && r->code == AMQP_ACCESS_REFUSED)
 		advice = RMQ_FIND_DENIED;
 	if (s->request.no_stream && r->cause.queue_type == RMQ_QUEUE_STREAM)
