@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "connect/connect.h"
+#include "connect/read_only.h"
 #include "fleet/fleet.h"
 #include "tool/cmdline.h"
 #include "tool/spelling.h"
@@ -93,6 +94,7 @@ main(int argc, char *argv[])
 
 	tool_start(&tool, &argc, &argv);
 	take_operands(argc, argv);
+	read_only_allow(question.order == REQUEST_LIST);
 	config = connect_config(tool_name());
 	return tool_end(fleet_ask(&config, &question));
 }

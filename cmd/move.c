@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "connect/connect.h"
+#include "connect/read_only.h"
 #include "connect/urls.h"
 #include "loop/limits.h"
 #include "match/hooks.h"
@@ -123,5 +124,6 @@ main(int argc, char *argv[])
 		tool_usage("--long needs --dry-run");
 	plan_take_operands(&plan, argc, argv, target_urls.count > 0);
 	plan.route = route_wish(ROUTE_YES);
+	read_only_allow(plan.dry_run);
 	return tool_end(move(&plan, tool.name, &target_urls));
 }

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "connect/connect.h"
+#include "connect/read_only.h"
 #include "consume/consume.h"
 #include "loop/limits.h"
 #include "match/hooks.h"
@@ -130,6 +131,7 @@ main(int argc, char *argv[])
 	tool_start(&tool, &argc, &argv);
 	if (argc > 0)
 		refuse_operands(argc, argv);
+	read_only_allow(tap.exchange != NULL || consume_peeks());
 	if (tap.exchange != NULL)
 		return tool_end(listen_to_exchange(what));
 	if (keys.count > 0)

@@ -8,6 +8,7 @@
  */
 
 #include "connect/connect.h"
+#include "connect/read_only.h"
 #include "consume/consume.h"
 #include "loop/limits.h"
 #include "match/hooks.h"
@@ -96,6 +97,7 @@ main(int argc, char *argv[])
 	for (int i = 0; i < argc; i++)
 		if (opt_strings(&(struct opt){ .to = &keys }, argv[i]) != NULL)
 			tool_fail(EX_OSERR, "cannot bind: out of memory");
+	read_only_allow(tap.queue == NULL);
 	consume_check_tap(tool.name, &tap, &keys);
 	if (tap.kind != TAP_HEADERS && match != -1)
 		tool_usage("--match needs --type=headers");

@@ -10,6 +10,7 @@
 #include "bundle/bundle.h"
 #include "complete/complete.h"
 #include "connect/connect.h"
+#include "connect/read_only.h"
 #include "order/order.h"
 #include "queue/queue.h"
 #include "tool/catalog.h"
@@ -58,6 +59,7 @@ ping(int argc, char *argv[])
 	argv[0] = called;
 	tool_start(&tool, &argc, &argv);
 	queue_wait_is_ping = true;
+	read_only_allow(true);
 	return tool_end(queue_wait(argv));
 }
 
@@ -150,6 +152,21 @@ help(int argc, char *argv[])
 	exit(show_page(overview[0], catalog_topic(argv[1])));
 }
 
+/* An alias puts --read-only before every command, also before those that never connect.  Returns the new argc. */
+static int
+drop_read_only(int argc, char *argv[])
+{
+	static const struct opt read_only[] = { { .name = "read-only" }, { 0 } };
+	static const struct opt *const groups[] = { read_only, NULL };
+	int kept = 0;
+
+	for (int i = 0; i < argc; i++)
+		if (!opt_is_option(groups, argv[i]))
+			argv[kept++] = argv[i];
+	argv[kept] = NULL;
+	return kept;
+}
+
 static int
 dispatch(int argc, char *argv[])
 {
@@ -162,6 +179,7 @@ dispatch(int argc, char *argv[])
 		return run_argument(argc - 1, argv + 1);
 	if (argc > 1 && strcmp(argv[1], "ping") == 0)
 		return ping(argc - 1, argv + 1);
+	argc = drop_read_only(argc, argv);
 	if (argc > 1 && strcmp(argv[1], "unpack") == 0)
 		unpack(argc - 1, argv + 1);
 	help(argc, argv);

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "connect/connect.h"
+#include "connect/read_only.h"
 #include "spool/spool.h"
 #include "tool/tool.h"
 
@@ -16,9 +17,10 @@ static const struct command {
 	const char	*name;
 	int		 least, most;	/* operands */
 	int		(*run)(const char *dir, const char *id);
+	bool		 only_looks;		/* so --read-only allows it */
 } commands[] = {
 	{ "flush", 1, 1, spool_flush },
-	{ "status", 1, 1, spool_status },
+	{ "status", 1, 1, spool_status, .only_looks = true },
 	{ "retry", 1, 2, spool_retry },
 	{ "drop", 2, 2, spool_drop },
 };
@@ -61,10 +63,11 @@ no_command(int argc, char *argv[])
 int
 main(int argc, char *argv[])
 {
-	const struct command *c = argc > 1 ? find(argv[1]) : NULL;
+	const struct command *c;
 	static char name[256];
 
-	if (c == NULL)
+	opt_move_operand_first(opt_connect, argc, argv);
+	if (argc < 2 || (c = find(argv[1])) == NULL)
 		no_command(argc, argv);
 	snprintf(name, sizeof name, "%s %s", argv[0], c->name);
 	argc--;
@@ -75,5 +78,7 @@ main(int argc, char *argv[])
 		    "needs the spool's directory and a message ID");
 	if (argc > c->most)
 		tool_usage("unexpected operand '%s'", argv[c->most]);
+	read_only_allow(c->only_looks);
+	read_only_enforce();	/* for the command line; only a flush reads the configuration */
 	return tool_end(c->run(argv[0], argc > 1 ? argv[1] : NULL));
 }

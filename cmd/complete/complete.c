@@ -9,6 +9,7 @@
 #include "complete/complete.h"
 #include "connect/connect.h"
 #include "connect/context.h"
+#include "connect/read_only.h"
 #include "management/api.h"
 #include "management/pages.h"
 #include "management/text.h"
@@ -180,5 +181,6 @@ complete_prepare(const char *word, const char *previous)
 	if (prefix != word || strcmp(previous, "--context") == 0)
 		answer(contexts);
 	connect_never_prompts = true;
+	read_only_allow(true);
 	tool_on_start = on_start;
 }

@@ -103,6 +103,7 @@ spool_flush(const char *dir, const char *id)
 	size_t before;
 
 	(void)id;
+	connect_read_context();
 	if (!shelf_open(dir))
 		return EX_OK;
 	if (!lock(dir)) {

@@ -18,6 +18,7 @@
 #include "connect/parent.h"
 #include "connect/password.h"
 #include "connect/reach.h"
+#include "connect/read_only.h"
 #include "connect/renewal.h"
 #include "connect/urls.h"
 #include "loop/loop.h"
@@ -49,6 +50,7 @@ static struct rmq_advice advice = {
 };
 
 static const char *const sasl_words[] = { "plain", "external", NULL };
+static const char *const no_or_yes[] = { "no", "yes", NULL };
 
 const struct opt opt_connect[] = {
 	{ .help = "Connection" },
@@ -101,6 +103,8 @@ const struct opt opt_connect[] = {
 	    "connection name shown in the management UI", .max = 255, .override = OPT_SILENT },
 	{ 0, "management-url", "URL", set_management_url, &management_url,
 	    "URL of the management plugin (default: $AMQP_MANAGEMENT_URL)" },
+	{ 0, "read-only", "[HOW]", opt_choice, &read_only_option, "refuse commands that are meant to change something",
+	    .choices = no_or_yes, .value = true, .hint_if_late = true },
 	{ 'v', "verbose", NULL, opt_flag, &connect_verbose, "report connections; senders also count what was sent" },
 	{ 0, "hostname", .ours = "use --server" },
 	{ 0 }
@@ -202,6 +206,7 @@ set_retry_time(const struct opt *o, char *arg)
 static struct urls urls;
 static struct connect_state state = { &urls, &overrides };
 static struct { bool options, variable; } chosen_by;	/* what chose the broker or the login */
+static bool is_default;		/* what uses_default() said before the context was read */
 static bool password_is_inherited;
 
 static void
@@ -412,16 +417,28 @@ make_config(const char *program)
 	};
 }
 
-struct rmq_config
-connect_config(const char *program)
+void
+connect_read_context(void)
 {
-	bool is_default = uses_default();
-	char *password;
+	static bool is_read;
 
+	if (is_read)
+		return;
+	is_read = true;
+	is_default = uses_default();
 	chosen_by.options = options_choose_broker() || options_choose_credentials();
 	chosen_by.variable = !is_default && !options_choose_broker();
 	inherit_drop_defaults();
 	use_context();
+	read_only_enforce();
+}
+
+struct rmq_config
+connect_config(const char *program)
+{
+	char *password;
+
+	connect_read_context();
 	find_management_url();
 	collect_urls();
 	keep_trying = keep_trying && connect_keeps_trying != KEEP_TRYING_NEVER && !connect_never_prompts;

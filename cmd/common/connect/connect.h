@@ -17,10 +17,13 @@ extern bool connect_never_prompts;	/* exit 77 silently rather than ask for a pas
 
 /*
  * What opt_connect says, with the environment and the defaults: exits 64 or 78 with a message if it is
- * wrong.  A time that was not asked for is 0, so that the caller may have a default of its own.
+ * wrong, and 77 if --read-only refuses the command.
+ * A time that was not asked for is 0, so that the caller may have a default of its own.
  * program: after which the connection is called, NULL: it has no name unless one was given.
  */
 struct rmq_config connect_config(const char *program);
+/* The first step of connect_config(), for a caller that must be refused by --read-only before it needs a broker. */
+void	connect_read_context(void);
 const char *connect_management_url(void);	/* after connect_config(); NULL if none is configured */
 
 /* The connection in use, and how it came about. */

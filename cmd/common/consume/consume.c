@@ -5,6 +5,7 @@
 
 #include "connect/causes.h"
 #include "connect/connect.h"
+#include "connect/read_only.h"
 #include "consume/receiver.h"
 #include "consume/summary.h"
 #include "loop/limits.h"
@@ -51,6 +52,10 @@ struct rmq *
 consume_open(const char *program, const struct consume *what)
 {
 	plan = consume_plan(what, consume_config(program));
+	if (what->tap != NULL && read_only_option) {
+		loop_catch_end();
+		tap_check_read_only(what->tap, &config);
+	}
 	return connect_open(&config);
 }
 

@@ -47,5 +47,6 @@ struct rmq	*consume_open(const char *program, const struct consume *);
 int		 consume(struct rmq *, const struct consume *);
 /* The options are for a stream, and do not say that one is to be created: another queue would be in its way. */
 bool		 consume_finds_stream(void);
+bool		 consume_peeks(void);	/* --peek was given */
 
 #endif

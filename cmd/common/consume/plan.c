@@ -49,6 +49,12 @@ const struct opt opt_peek[] = {
 	{ 0 }
 };
 
+bool
+consume_peeks(void)
+{
+	return peek;
+}
+
 static _Noreturn void
 refuse_selection(const struct consume *what)
 {

@@ -73,7 +73,7 @@ declare_how(const char *name, enum rmq_declare automatic)
 	declare_check();
 	if (declare_options.how == DECLARE_NONE || *name == '\0')
 		return RMQ_ASSUME;
-	if (declare_options.how == DECLARE_PASSIVE || strncmp(name, "amq.", 4) == 0)
+	if (declare_options.how == DECLARE_PASSIVE || declare_options.only_find || strncmp(name, "amq.", 4) == 0)
 		return RMQ_FIND;
 	return declare_options.how == DECLARE_STRICT ? RMQ_MAKE : automatic;
 }

@@ -16,6 +16,7 @@ extern const struct opt opt_declare_exchange[];
 struct declare_options {
 	int		 how;		/* enum declare_how below */
 	bool		 durable, exclusive;
+	bool		 only_find;	/* --read-only: "auto" creates nothing that has a name */
 	struct rmq_table *arguments;	/* --queue-type and --arg; NULL: none */
 };
 enum declare_how { DECLARE_AUTO, DECLARE_STRICT, DECLARE_PASSIVE, DECLARE_NONE };

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* See diversion.h. */
 
+#include <stdio.h>
 #include <string.h>
-
-#include <rmq_probe.h>
 
 #include "message/diversion.h"
 #include "tool/tool.h"
@@ -19,15 +18,27 @@ picks_one_queue(const char *type)
 	return false;
 }
 
+const char *
+diversion_describe(const char *exchange, struct rmq_exchange_facts facts)
+{
+	static char text[512];
+
+	if (facts.type != NULL && picks_one_queue(facts.type))
+		snprintf(text, sizeof text, "exchange '%s' (%s) gives each message to one queue, so other queues will "
+		    "miss those that arrive here", exchange, facts.type);
+	else if (facts.has_alternate)
+		snprintf(text, sizeof text, "exchange '%s' has an alternate exchange, which will miss the messages "
+		    "that arrive here", exchange);
+	else
+		return NULL;
+	return text;
+}
+
 void
 diversion_warn(const struct rmq *mq, const char *exchange)
 {
-	struct rmq_exchange_facts facts = rmq_exchange_facts(mq, exchange);
+	const char *diversion = diversion_describe(exchange, rmq_exchange_facts(mq, exchange));
 
-	if (facts.type != NULL && picks_one_queue(facts.type))
-		tool_warn("warning: exchange '%s' (%s) gives each message to one queue, so other queues will miss "
-		    "those that arrive here", exchange, facts.type);
-	else if (facts.has_alternate)
-		tool_warn("warning: exchange '%s' has an alternate exchange, which will miss the messages that arrive "
-		    "here", exchange);
+	if (diversion != NULL)
+		tool_warn("warning: %s", diversion);
 }

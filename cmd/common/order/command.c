@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "connect/connect.h"
+#include "connect/read_only.h"
 #include "message/name.h"
 #include "order/command.h"
 #include "order/order.h"
@@ -221,5 +222,6 @@ command_run(const struct commands *commands, int argc, char **argv)
 	}
 	if (argc > 0)
 		warn_of_assignment(argv[0]);
+	read_only_allow(c->only_looks);
 	return c->run(argv);
 }

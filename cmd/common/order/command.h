@@ -24,6 +24,7 @@ struct command {
 	const struct opt *time_options;		/* NULL: -W has the usual default */
 	const char	*example;		/* for its --help; may be NULL */
 	int		 stripped;		/* the number of leading operands that lose CR and LF; see name.h */
+	bool		 only_looks;		/* so --read-only allows it */
 };
 
 struct commands {

@@ -3,8 +3,6 @@
 
 #include <string.h>
 
-#include <rmq_probe.h>
-
 #include "connect/causes.h"
 #include "connect/connect.h"
 #include "loop/limits.h"
@@ -14,7 +12,7 @@
 #include "tap/exchange_type.h"
 #include "tool/tool.h"
 
-enum { NOT_FOUND = 404 };
+enum { ACCESS_REFUSED = 403, NOT_FOUND = 404 };
 
 static struct rmq_event
 await_answer(struct rmq *mq)
@@ -36,22 +34,44 @@ await_answer(struct rmq *mq)
 	    *rmq_trouble(mq) != '\0' ? ": " : "", rmq_trouble(mq));
 }
 
+/* Returns 0 if the exchange exists, or else the code of the refusal. */
+static int
+look(struct rmq *mq, const char *exchange)
+{
+	rmq_look_at_exchange(mq, exchange);
+	return await_answer(mq).code;
+}
+
+/* If the exchange is missing, this fails the session, or waits with --keep-trying. */
+static int
+require(struct rmq *mq, const char *exchange, bool describe)
+{
+	rmq_declare_exchange(mq, &(struct rmq_exchange){
+	    .name = exchange, .type = "", .declare = RMQ_FIND, .describe = describe });
+	return look(mq, exchange);
+}
+
+static void
+disconnect(struct rmq *mq)
+{
+	int sig = loop_goodbye(mq);
+
+	if (sig != 0)
+		limits_stop_early(sig);
+	rmq_free(mq);
+}
+
 static const char *
 ask(struct rmq *mq, const char *exchange, const char *if_missing)
 {
 	static char type[256];
+	int code = look(mq, exchange);
 	struct rmq_event e;
 
-	rmq_look_at_exchange(mq, exchange);
-	e = await_answer(mq);
-	/* If a required exchange is missing, a passive declare fails the session, or waits with --keep-trying. */
-	if (e.code == NOT_FOUND && if_missing == NULL) {
-		rmq_declare_exchange(mq, &(struct rmq_exchange){ .name = exchange, .type = "", .declare = RMQ_FIND });
-		rmq_look_at_exchange(mq, exchange);
-		e = await_answer(mq);
-	}
-	if (e.code != 0)
-		return e.code == NOT_FOUND ? if_missing : NULL;
+	if (code == NOT_FOUND && if_missing == NULL)
+		code = require(mq, exchange, false);
+	if (code != 0)
+		return code == NOT_FOUND ? if_missing : NULL;
 	rmq_probe_exchange(mq, exchange, "fanout", declare_options.durable);
 	e = await_answer(mq);
 	/* A durable exchange is later declared as durable, so that the broker does not log a second error. */
@@ -67,7 +87,6 @@ exchange_type_find(const struct rmq_config *config, const char *exchange, const 
 {
 	const char *type;
 	struct rmq *mq;
-	int sig;
 
 	if ((type = rmq_predefined_exchange(exchange).type) != NULL)
 		return type;
@@ -75,8 +94,26 @@ exchange_type_find(const struct rmq_config *config, const char *exchange, const 
 		return NULL;
 	mq = connect_open(config);
 	type = ask(mq, exchange, if_missing);
-	if ((sig = loop_goodbye(mq)) != 0)
-		limits_stop_early(sig);
-	rmq_free(mq);
+	disconnect(mq);
 	return type;
+}
+
+struct rmq_exchange_facts
+exchange_type_facts(const struct rmq_config *config, const char *exchange)
+{
+	static char type[256];
+	struct rmq_exchange_facts facts = { 0 };
+	struct rmq *mq;
+
+	if (rmq_predefined_exchange(exchange).name != NULL)
+		return facts;
+	mq = connect_open(config);
+	if (look(mq, exchange) != ACCESS_REFUSED && require(mq, exchange, true) == 0)
+		facts = rmq_exchange_facts(mq, exchange);
+	if (facts.type != NULL) {
+		strlcpy(type, facts.type, sizeof type);
+		facts.type = type;
+	}
+	disconnect(mq);
+	return facts;
 }

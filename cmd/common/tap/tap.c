@@ -5,6 +5,7 @@
 
 #include <rmq_probe.h>
 
+#include "connect/read_only.h"
 #include "connect/version.h"
 #include "message/binding_key.h"
 #include "message/declare.h"
@@ -40,7 +41,7 @@ tap_find_type(struct tap *t, const struct rmq_config *config)
 {
 	bool has_keys = t->nkeys > 0;
 
-	t->type = exchange_type_find(config, t->exchange, t->must_exist ? NULL : "");
+	t->type = exchange_type_find(config, t->exchange, t->must_exist || declare_options.only_find ? NULL : "");
 	if (t->type == NULL) {
 		t->kind = has_keys ? TAP_OTHER : TAP_FANOUT;
 		if (has_keys || tool_has_terminal())
@@ -160,6 +161,27 @@ type_advice(const char *actual)
 		return "add --type=fanout, and omit any key";
 	snprintf(advice, sizeof advice, "add --type=%s", actual);
 	return advice;
+}
+
+/* Whether a declaration of the exchange would have been refused. */
+static bool
+has_other_type(const struct tap *t, const char *actual)
+{
+	return actual != NULL && declare_options.how == DECLARE_AUTO && t->kind != TAP_OTHER &&
+	    kind_of(actual) != t->kind;
+}
+
+void
+tap_check_read_only(const struct tap *t, const struct rmq_config *config)
+{
+	struct rmq_exchange_facts facts = exchange_type_facts(config, t->exchange);
+	const char *diversion = diversion_describe(t->exchange, facts);
+
+	if (diversion != NULL)
+		read_only_refuse(diversion);
+	if (has_other_type(t, facts.type))
+		tool_fail(EX_CONFIG, "'%s' is a %s exchange, not a %s one", t->exchange, facts.type,
+		    tap_types[t->kind]);
 }
 
 static void

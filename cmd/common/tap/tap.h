@@ -45,6 +45,11 @@ bool	tap_needs_type(const struct tap *t);
 void	tap_find_type(struct tap *t, const struct rmq_config *config);
 void	tap_check(struct tap *t);	/* exits with a usage error if the keys do not suit the exchange type */
 /*
+ * For --read-only, which declares no exchange: asks the broker about it, and exits if it is missing, has another type,
+ * or would give our queue messages that others then miss.  Signals are handled as in tap_find_type().
+ */
+void	tap_check_read_only(const struct tap *t, const struct rmq_config *config);
+/*
  * Declares the exchange and the queue as declare_options says, whose arguments go to the queue, and binds them.
  * `headers', unless NULL, are the binding's arguments and replace the keys.
  */

@@ -192,7 +192,7 @@ redirect(struct parser *p, const struct opt *o, const char *name, size_t len)
 static bool
 is_safety_option(const struct parser *p, const char *value)
 {
-	static const char *const words[] = { "--peek", "--dry-run", "--if-empty", "--if-unused", NULL };
+	static const char *const words[] = { "--peek", "--dry-run", "--if-empty", "--if-unused", "--read-only", NULL };
 	const struct opt *safety = NULL;
 
 	for (const char *const *word = words; *word != NULL; word++)

@@ -68,7 +68,7 @@ struct opt {	/* NOLINT(clang-analyzer-optin.performance.Padding): the order is t
 	const char *const *choices;	/* for opt_choice: words, then NULL */
 	const char	*refused[2];	/* a value that people try, and the advice with which it is refused */
 	bool		 often_text;	/* so among the operands, it gets no warning about a misplaced option */
-	bool		 hint_if_late;	/* among a command's arguments, it gets that warning only on a terminal */
+	bool		 hint_if_late;	/* among the operands, it gets that warning only on a terminal */
 	bool		 refuses_options;	/* "--" or an option can be its value only after "=" */
 	bool		 common;	/* --help shows it too, unless the program has brief_names */
 	const char	*ours;	/* its name now; without .set the option is refused, and this says what to do */

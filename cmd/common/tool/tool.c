@@ -447,12 +447,12 @@ suggest_follow(char **late)
 	return true;
 }
 
-/* True if one of our options may as well be that of the command.  Many have a short one like ours, few a long one. */
+/* True if one of our options may as well be text, or that of a command.  Many commands have a short one like ours. */
 static bool
-may_be_commands_option(const char *word)
+may_be_operand(const char *word)
 {
 	if (word[1] != '-')
-		return true;
+		return self.tool->runs_operands;
 	return opt_find(self.groups, word + 2, strcspn(word + 2, "="))->hint_if_late && !tool_has_terminal();
 }
 
@@ -469,7 +469,7 @@ check_late_options(char *argv[], int first)
 		int len = (int)strcspn(*operand, "=");
 
 		if (!opt_is_option(self.groups, *operand) || opt_is_option(foreign, *operand) ||
-		    (runs && may_be_commands_option(*operand)))
+		    may_be_operand(*operand))
 			continue;
 		if (runs)
 			tool_warn("warning: '%.*s' is given to the command, not to %s: "
