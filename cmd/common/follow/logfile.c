@@ -102,14 +102,14 @@ read_raw(const struct logfile *file, void *buffer, size_t len, uint64_t offset)
 }
 
 /* Reads the uncompressed size in a gzip trailer: https://www.rfc-editor.org/rfc/rfc1952#section-2.3.1 */
-static uint64_t
-size_in_trailer(int fd, off_t file_size)
+static bool
+read_trailer_size(int fd, off_t file_size, uint64_t *size)
 {
 	unsigned char b[4];
+	ssize_t n = file_size >= (off_t)sizeof b ? pread(fd, b, sizeof b, file_size - (off_t)sizeof b) : 0;
 
-	if (pread(fd, b, sizeof b, file_size - (off_t)sizeof b) != sizeof b)
-		return 0;
-	return b[0] | (uint64_t)b[1] << 8 | (uint64_t)b[2] << 16 | (uint64_t)b[3] << 24;
+	*size = n == sizeof b ? b[0] | (uint64_t)b[1] << 8 | (uint64_t)b[2] << 16 | (uint64_t)b[3] << 24 : 0;
+	return n != -1;
 }
 
 bool
@@ -122,7 +122,7 @@ logfile_stat(struct logfile *file)
 	if (ok)
 		file->info = logfile_info(&st);
 	if (ok && file->compressed)
-		file->info.size = size_in_trailer(fd, st.st_size);
+		ok = read_trailer_size(fd, st.st_size, &file->info.size);
 	release(file, fd);
 	return ok;
 }

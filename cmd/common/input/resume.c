@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /* See resume.h. */
 
+#include <errno.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "input/resume.h"
+#include "tool/tool.h"
 
 bool
 input_seek(struct input *in, struct input_position position, uint64_t records)
@@ -20,10 +22,13 @@ static bool
 is_preceded_by(const struct input *in, struct rmq_bytes bytes)
 {
 	char before[2];
+	ssize_t n;
 
-	return in->end >= bytes.len &&
-	    pread(in->fd, before, bytes.len, (off_t)(in->end - bytes.len)) == (ssize_t)bytes.len &&
-	    memcmp(before, bytes.data, bytes.len) == 0;
+	if (in->end < bytes.len)
+		return false;
+	if ((n = pread(in->fd, before, bytes.len, (off_t)(in->end - bytes.len))) == -1)
+		tool_fail(EX_IOERR, "cannot read '%s': %s", in->name, strerror(errno));
+	return (size_t)n == bytes.len && memcmp(before, bytes.data, bytes.len) == 0;
 }
 
 static bool

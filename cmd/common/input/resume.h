@@ -9,7 +9,7 @@
 bool	input_seek(struct input *in, struct input_position position, uint64_t records);
 /*
  * After input_seek(): if the record before had no delimiter, skips the one that the file has gained since.  Returns
- * false if that record itself has grown.
+ * false if that record itself has grown.  Exits with 74 if the file cannot be read.
  */
 bool	input_skip_late_delimiter(struct input *in);
 
