@@ -141,6 +141,8 @@ set_tests_properties(compat_compat.slow endings_table.slow faults_memory.slow to
 set_tests_properties(healthy_days.slow tools_scan.slow tools_worker_stall.slow topologies_topologies.slow
   conservation_progress.slow PROPERTIES COST 110000)
 set_tests_properties(hostile_hostile.slow PROPERTIES PROCESSORS 4) # it plays many scenes at once
+set_tests_properties(sweep_calls.slow PROPERTIES COST 110000 PROCESSORS 2) # it plays several cells at once
+set_tests_properties(sweep_calls.soak PROPERTIES COST 200000 PROCESSORS 4 TIMEOUT 7200)
 
 add_test(NAME soak_fuzz COMMAND ${PROJECT_SOURCE_DIR}/scripts/fuzz 600)
 add_test(NAME soak_planted COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/planted/run)

@@ -49,7 +49,7 @@ copy_checkout() {
 @test "bare bats and the Python runners refuse a foreign AMQP_URL, and name the opt-in" {
 	run -1 as_user bats -f README "$tests/tools/examples.bats"
 	[[ $output == *'cannot use AMQP_URL'*'BROKER_BACKEND=url'*'delete queues'* ]]
-	for runner in endings/play.py links/play.py topologies/run.py topologies/routing.py faults/ledger.py; do
+	for runner in endings/play.py links/play.py sweep/play.py topologies/run.py topologies/routing.py faults/ledger.py; do
 		run -78 as_user /usr/bin/python3 "$tests/$runner"
 		[[ $output == 'test: cannot use AMQP_URL'*'BROKER_BACKEND=url'* ]]
 	done
