@@ -94,7 +94,8 @@ elsewhere_the_probe_shows_whether_a_failed_write_sets_the_time(void **state)
 			int writers[2];
 
 			failure_sets_time = sets_time;
-			assert_true(temp_file_open(&ended, &writers[0]) && temp_file_open(&running, &writers[1]));
+			assert_true(temp_file_open(&ended, &writers[0]));
+			assert_true(temp_file_open(&running, &writers[1]));
 			if (printed)
 				assert_int_equal(write(writers[0], "x", 1), 1);
 			probe = temp_file_probe(&ended);
