@@ -270,3 +270,12 @@ configure() { # LINE...
 	[ "$(receive -u "$guest_url" -q "$q" -c 1)" = 1 ]
 	delete_guest rmq-test-read-only
 }
+
+@test "a user who may not configure the exchange can still listen to it" {
+	need_control ctl
+	exchange declare "$x" topic
+	add_guest rmq-test-read-only-listener '^amq[.]gen' '^amq[.]gen' '.*'
+	run -0 receive-logs-topic --read-only -u "$guest_url" -e "$x" --until-empty a
+	[ -z "$output" ]
+	delete_guest rmq-test-read-only-listener
+}

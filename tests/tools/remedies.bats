@@ -125,6 +125,7 @@ follow_table() {
 
 		heard amq.fanout receive_logs -e amq.fanout -c 3 {a.b=>} :: ; omit the keys$ :: 1 2 3
 		heard $x receive_logs -e $x {=>\1} -c 2 a.b :: add --type=direct or (.*) :: a.b:1
+		{=>(await 60 test -s waits && make_exchange topic) & }heard $x receive_logs -e $x -c 2 a.b {=>\1 2>waits} :: wait for it, add ([^)]*) :: a.b:1
 		heard logs receive_logs -c 3 {a.b=>} :: omit the keys to read 'logs' :: 1 2 3
 		heard {logs=>\2} receive_logs {=>\1} -c 2 a.b :: add (.*) to read '(.*)' :: a.b:1
 
@@ -154,6 +155,9 @@ follow_table() {
 		{receive_logs -e ''=>\1} -c 1 :: no bindings; use (.*) :: 1 QUEUE: 2 TARGET: 3
 		worker {-e ''=>\1} -c 1 cat :: no bindings; use (.*) without -e :: 1 QUEUE: 2 TARGET: 3
 		{receive=>\1} -e amq.fanout -q QUEUE -c 1 {=>&& queue unbind QUEUE amq.fanout} :: other; (.*) takes both :: 1 QUEUE: 2 TARGET: 3
+		rmq --read-only {=>\1} receive -q QUEUE -c 1 :: put (.*) before the other words :: 1 QUEUE: 2 TARGET: 3
+		rmq --read-only {receive=>\1} -q QUEUE -c 1 :: to look, use ([^,]*), :: 1 QUEUE: 1,2 TARGET: 3
+		rmq --read-only receive -q QUEUE --peek {-d=>} :: to look, omit --declare and -d :: 1 2 QUEUE: 1,2 TARGET: 3
 		receive -q QUEUE -c 2 {--auto-ack=>\1} :: use (.*) :: 1 2 TARGET: 3
 		receive -q QUEUE -c 1 {-F json=>\1 | jq -r .payload} :: or (-J) for JSON :: 1 QUEUE: 2 TARGET: 3
 		receive -q QUEUE -c 1 -F {body=>\1} :: use (%s) for the body :: 1 QUEUE: 2 TARGET: 3
