@@ -208,3 +208,15 @@ setup() {
 	run -67 receive -q "$q.missing" --declare=none --offset "$now"
 	[[ $output != *'is taken as an offset'* ]]
 }
+
+@test "an offset that looks like a time gets advice on a terminal at once" {
+	spawn_terminal person "receive -q $q --offset $(date +%s)"
+	await_log 'is taken as an offset' person.out
+}
+
+@test "an offset that looks like a time gets advice although new messages keep coming" {
+	seq 100000 >numbers
+	spawn publisher send -q "$q" -l -f numbers --rate 50
+	run -0 --separate-stderr receive -q "$q" --offset "$(date +%s)" --until-empty
+	[[ ${stderr:?} == *'is taken as an offset'* ]]
+}

@@ -158,6 +158,8 @@ consume_plan(const struct consume *what, const struct rmq_config *config)
 	    what->misses ? MODE_TAP : MODE_TAKE;
 	if (p.mode == MODE_CHECKPOINT)
 		bookmark_open(stream_checkpoint(), what, config);
+	if (tool_has_terminal())	/* elsewhere, only a run without a delivery warns, at its end */
+		stream_warn_of_time_as_offset();
 	p.expects_stream = stream_expected();
 	p.checks_format = check_format(&p);
 	p.has_offset = rmq_table_has(consumer_arguments, STREAM_OFFSET);

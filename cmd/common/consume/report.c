@@ -91,6 +91,16 @@ collect_facts(const struct receiver *r, const struct rmq_error *error, int outpu
 	return f;
 }
 
+/* Unlike got_delivery, this leaves out the consumers that look for a stream's end. */
+static bool
+has_read_stream(const struct receiver *r)
+{
+	for (size_t i = 0; i < r->what->nqueues; i++)
+		if (r->streams[i].offset >= 0)
+			return true;
+	return false;
+}
+
 /* Warns of what the run did not see.  A stream gets its warning even at a count of zero, which can lag by seconds. */
 static void
 report_unexamined(const struct receiver *r)
@@ -100,7 +110,7 @@ report_unexamined(const struct receiver *r)
 	match_report(r->plan->filters);
 	summary_report();
 	scan_report(&r->scan, summary_wanted() ? SCAN_COUNTS : purpose);
-	if (r->ready_in_time && !r->got_delivery)
+	if (r->ready_in_time && !has_read_stream(r) && !tool_has_terminal())
 		stream_warn_of_time_as_offset();
 	if (r->peek != NULL)
 		return;
