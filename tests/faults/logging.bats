@@ -269,7 +269,7 @@ audit_up_again() {
 	AMQP_URL=amqp://127.0.0.1:1 send_alert 1
 	AMQP_URL=${AMQP_URL%/*}/missing flush_alerts
 	grep '^rmq spool flush: .*; 1 message left in the spool$' alert/logged
-	finish 0 alert "$(block ExecStart= | sed -n 's|/var/lib/backup/||; s/^ExecStart=//p')"
+	finish 0 alert "$(block ExecStart= | sed -n 's|/var/spool/||; s/^ExecStart=//p')"
 	have_arrived 1 backup.error
 	command -v systemd-analyze >/dev/null || return 0
 	systemd-analyze calendar "$(block OnCalendar= | sed -n 's/^OnCalendar=//p')"
