@@ -41,10 +41,20 @@ static bool pass_url, reply, until_eof;
 static int chat;
 static struct rmq_config config;
 
-static const struct opt options[] = {
+static const struct opt task_queue_option[] = {
 	{ .help = "Work" },
 	{ 'q', "queue", "NAME", name_add, &queues,
 	    "queue to serve (default: task_queue)", .many = true, .common = true },
+	{ 0 }
+};
+
+static const struct opt rpc_queue_option[] = {
+	{ .help = "Work" },
+	{ 'q', "queue", "NAME", name_add, &queues, "queue of the requests (default: rpc_queue)", .many = true },
+	{ 0 }
+};
+
+static const struct opt options[] = {
 	{ 'P', "jobs", "N", opt_number, &jobs, "commands to run at once (default: 1)", .min = 1, .max = 65535,
 	    .common = true },
 	{ 'j', NULL, "N", opt_number, &jobs, .ours = "-P", .min = 1, .max = 65535 },
@@ -72,17 +82,23 @@ static const struct opt options[] = {
 	{ 0 }
 };
 
+static const char server_about[] = "run a command for each request (body on stdin); its output is the reply";
+static const char *const server_brief[] = { "queue", "jobs", "exchange", "replace", "env", "content-type",
+    "job-timeout", "count", "timeout", "url", NULL };
+
 static const struct tool tool = {
 	.name = "worker",
 	.about = "run a command for each message (body on stdin); status 0 acknowledges it",
 	.operands = "[--] [command [argument ...]]",
 	.runs_operands = true,
-	.groups = { options, opt_binding, opt_turns, opt_fleet, opt_consumer, opt_work_input, opt_work_output,
-	    opt_policy, opt_work_limit, opt_delivery_limit, opt_declare_tap, opt_connect, NULL },
+	.groups = { task_queue_option, options, opt_binding, opt_turns, opt_fleet, opt_consumer, opt_work_input,
+	    opt_work_output, opt_policy, opt_work_limit, opt_delivery_limit, opt_declare_tap, opt_connect, NULL },
 	.examples = { "@ -q tasks -P 4 --attempts 3 --until-done -- ./resize" },
 	.aliases = {
-		{ "rpc-serve", { "--reply" }, .example = "@ -q rpc_queue -- ./fib" },
-		{ "rpc-server", { "--reply" }, .example = "@ -q rpc_queue -- ./fib" },
+		{ "rpc-serve", { "--reply" }, NULL, "@ -q rpc_queue -- ./fib", server_about, server_brief,
+		    rpc_queue_option },
+		{ "rpc-server", { "--reply" }, NULL, "@ -q rpc_queue -- ./fib", server_about, server_brief,
+		    rpc_queue_option },
 	},
 };
 

@@ -107,6 +107,18 @@ piped() { "$@" < <(cat input); } # COMMAND...
 	receive --help | grep -e '-W, .* stop after this time'
 }
 
+@test "the help of rpc-server speaks of replies and its own queue, and that of the worker does not" {
+	for name in rpc-server rpc_server rpc-serve 'rmq rpc-server'; do
+		# shellcheck disable=SC2086 # one name has two words
+		run -0 $name --help
+		[ "${lines[1]}" = 'run a command for each request (body on stdin); its output is the reply' ]
+		[[ $output == *'(default: rpc_queue)'* ]]
+		[[ $output != *task_queue* && $output != *--attempts* ]]
+	done
+	run -0 worker --help
+	[[ $output == *'(default: task_queue)'* && $output != *reply* ]]
+}
+
 @test "advice to bind or declare asks for the same connection options if options chose the broker" {
 	echo line >input
 	run -67 emit_log_direct --url "$AMQP_URL" -e amq.direct -l -f input --follow=once --checkpoint state nowhere

@@ -31,13 +31,15 @@ static const char statuses[] = "\nExit status:\n"
 static void
 print_usage(const struct self *self)
 {
-	const char *operands = self->tool->operands;
+	const char *operands = self->tool->operands, *about = self->tool->about;
 
 	if (self->alias != NULL && self->alias->operands != NULL)
 		operands = self->alias->operands;
+	if (self->alias != NULL && self->alias->about != NULL)
+		about = self->alias->about;
 	printf("usage: %s [option ...]%s%s\n", self->name, operands != NULL ? " " : "",
 	    operands != NULL ? operands : "");
-	printf("%s\n", self->tool->about);
+	printf("%s\n", about);
 }
 
 static void
@@ -93,12 +95,15 @@ void
 help_brief(const struct self *self)
 {
 	bool through_rmq = strcmp(self->name, "rmq") == 0 || strncmp(self->name, "rmq ", 4) == 0;
+	const char *const *names = self->tool->brief_names;
 
+	if (self->alias != NULL && self->alias->brief_names != NULL)
+		names = self->alias->brief_names;
 	print_usage(self);
 	if (self->tool->groups[0] != NULL)
 		printf("\n");
-	if (self->tool->brief_names != NULL)
-		opt_help_named(self->groups, self->tool->brief_names, stdout);
+	if (names != NULL)
+		opt_help_named(self->groups, names, stdout);
 	else
 		opt_brief(self->tool->brief != NULL ? self->tool->brief : self->groups, stdout);
 	print_examples(self);

@@ -320,6 +320,8 @@ collect_groups(void)
 	assert(self.tool->groups[TOOL_GROUPS - 1] == NULL);
 	for (g = self.tool->groups; *g != NULL; g++)
 		groups[n++] = *g;
+	if (self.alias != NULL && self.alias->first_group != NULL)
+		groups[0] = self.alias->first_group;
 	groups[n++] = standard;
 	groups[n] = foreign_options(command);
 }

@@ -59,9 +59,12 @@ struct alias {
 	const char	*args[4];	/* options, ended by NULL; parsed before the user's */
 	const char	*operands;	/* NULL: the tool's */
 	const char	*example;	/* NULL: the tool's */
+	const char	*about;		/* NULL: the tool's */
+	const char *const *brief_names;	/* NULL: the tool's */
+	const struct opt *first_group;	/* replaces the tool's, to describe other defaults; NULL: none */
 };
 
-enum { TOOL_GROUPS = 14 };	/* at most, with the NULL */
+enum { TOOL_GROUPS = 15 };	/* at most, with the NULL */
 
 enum { TOOL_EXAMPLES = 3 };	/* the most that --help shows */
 
