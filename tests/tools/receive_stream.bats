@@ -180,12 +180,12 @@ setup() {
 	while read -r offset advice; do
 		run -0 --separate-stderr receive -q "$q" --offset "$offset" --until-empty
 		[ -z "$output" ]
-		[ "${stderr:?}" = "receive: warning: $offset is taken as an offset in the stream; if you mean a $advice" ]
+		[ "${stderr:?}" = "receive: warning: $offset $advice" ]
 	done <<-END
-		$now time, write --offset=@$now
-		${now}123 time, write --offset=@$now
-		${day//-/} date, write --offset=$day
-		${day//-/}0730 date, write --offset=${day}T07:30:00
+		$now is taken as an offset in the stream; if you mean a time, write --offset=@$now
+		${now}123 is taken as an offset in the stream; if you mean a time, write --offset=@$now
+		${day//-/} is taken as an offset in the stream; if you mean a date, write --offset=$day
+		${day//-/}0730 is taken as an offset in the stream; if you mean a date, write --offset=${day}T07:30:00
 	END
 	run -0 on_terminal "receive -q $q --offset $now --until-empty"
 	[ "$(grep -c 'is taken as an offset' <<<"$output")" = 1 ]
