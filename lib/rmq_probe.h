@@ -27,7 +27,10 @@ uint64_t	 rmq_look_at_queue(struct rmq *mq, const char *queue);
  */
 uint64_t	 rmq_count_queue(struct rmq *mq, const char *queue);
 uint64_t	 rmq_verify_empty(struct rmq *mq, const char *queue);
-/* As rmq_count_queue(), but also finds out whether "no consumers" beside messages is due to a stream. */
+/*
+ * As rmq_count_queue(), but also finds out whether "no consumers" beside messages is due to a stream.  If that probe
+ * gets no answer, the numbers are given as reported, and the event has a constant text that says so.
+ */
 uint64_t	 rmq_count_consumers(struct rmq *mq, const char *queue);
 /* Sets the queue type for the counts that are requested next, which spares them a probe that the broker would log. */
 void		 rmq_assume_queue_type(struct rmq *mq, enum rmq_queue_type type);

@@ -104,9 +104,11 @@ static bool
 await_count(struct order_session *s, struct verdict_queue *q)
 {
 	struct rmq_event e;
+	bool may_be_stream;
 
 	if (!order_answer(s, &e))
 		fail_unanswered(s);
+	may_be_stream = e.count == RMQ_COUNT_EXACT && e.text.len > 0;
 	*q->reason = '\0';
 	q->denied = e.code == REPLY_ACCESS_REFUSED || e.code == REPLY_LOCKED;
 	if (e.count != RMQ_COUNT_UNKNOWN && e.code == REPLY_NOT_FOUND) {
@@ -117,10 +119,12 @@ await_count(struct order_session *s, struct verdict_queue *q)
 		q->values[VERDICT_READY] = e.messages;
 		if (e.count == RMQ_COUNT_STREAM)
 			set_reason(q, QUEUE_STREAM_UNCOUNTED);
+		else if (may_be_stream)
+			snprintf(q->reason, sizeof q->reason, "%.*s", RMQ_TEXT(e.text));
 		else
 			q->values[VERDICT_CONSUMERS] = e.consumers;
 	}
-	return e.count != RMQ_COUNT_UNKNOWN;
+	return e.count != RMQ_COUNT_UNKNOWN && !may_be_stream;
 }
 
 /* Counts all queues in rounds, so that retries for a queue without a leader do not use up the others' time. */

@@ -169,3 +169,13 @@ count_decide(struct rmq *mq, struct count *c)
 		return RMQ_COUNT_EXACT;
 	return decide_zero(mq, c);
 }
+
+/*
+ * Only a leader reports messages, so such a count lacks at most the queue's type.  Asking again may never help:
+ * RabbitMQ drops the connection at each probe if the refusal quotes a long name that is not ASCII.
+ */
+bool
+count_survives_loss(const struct count *c)
+{
+	return c->proof == COUNT_UNUSED_VERIFIED && c->messages > 0 && c->consumers == 0;
+}

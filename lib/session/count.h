@@ -39,5 +39,7 @@ void	count_is_next(const struct rmq *mq, struct count *c);
 void	count_reported(struct rmq *mq, struct count *c, const amqp_queue_declare_ok_t *ok);
 /* Call after count_reported() and after each reply on the second channel.  Returns RMQ_COUNT_NONE while undecided. */
 enum rmq_count count_decide(struct rmq *mq, struct count *c);
+/* Whether the reported numbers hold, although the connection was lost before count_decide() had a result. */
+bool	count_survives_loss(const struct count *c);
 
 #endif

@@ -9,6 +9,7 @@
 #include "session/session.h"
 
 #define NO_LEADER "it has no leader, or is too busy to answer"
+#define NO_TYPE "the broker did not say whether it is a stream"
 
 enum {
 	UNKNOWN_LIMIT_MS = 5000,	/* of unknown counts, before another host is asked */
@@ -209,7 +210,12 @@ void
 orders_lost(struct rmq *mq)
 {
 	mq->unknown_since = 0;
-	if (is_verifying(mq))
+	if (!is_verifying(mq))
+		return;
+	if (count_survives_loss(&mq->orders->count))
+		answer(mq, (struct rmq_event){ .count = RMQ_COUNT_EXACT, .messages = mq->orders->count.messages,
+		    .text = rmq_bytes(NO_TYPE) });
+	else
 		answer(mq, (struct rmq_event){ .count = RMQ_COUNT_UNKNOWN, .text = rmq_bytes(NO_LEADER) });
 }
 

@@ -252,6 +252,28 @@ setup() {
 	[ "$output" = "$q 1 0" ]
 }
 
+# bats test_tags=slow,newbroker
+@test "consumers are counted although a long name crashes the probe for a stream" {
+	local name
+	need_steady_broker
+	name=$(printf 'я%.0s' {1..90})
+	fill "$name" 1 --queue-type classic
+	fill "$name.q" 1 --queue-type quorum
+	run -0 queue stat --print=consumers "$name" "$name.q"
+	[ "$output" = $'0\n0' ]
+	run -1 queue wait -W 2 --consumers 1 "$name"
+	[ "$output" = "queue wait: timed out after 2 s: queue '$name' has 0 of 1 consumer" ]
+	# A check takes no stream for unused.  RabbitMQ 3.10 answers the probe.
+	fill "$name.s" 1 --queue-type stream
+	await_depth 60 1 "$name.s"
+	run -3 queue check --min-consumers 1 "$name.s"
+	[[ $output == *'ready 1, consumers unknown ('*stream* ]]
+	spawn reader receive -q "$name"
+	queue wait -W 60 --consumers 1 "$name"
+	run -0 queue stat --print=consumers "$name"
+	[ "$output" = 1 ]
+}
+
 # bats test_tags=slow
 @test "a classic or quorum queue without consumers is not taken for a stream" {
 	need_steady_broker
