@@ -147,6 +147,8 @@ dispatch(struct rmq *mq, amqp_method_number_t id, const struct refusal *r)
 	} else if (r->cause.kind == RMQ_REFUSAL_ACK_TIMEOUT) {
 		if (channel_taken_back(mq, said))
 			channel_replace_later(mq);
+		else
+			mq->connection.error.refusal = r->cause;
 	} else {
 		session_fail(mq, RMQ_PROTOCOL, r->code, "the broker closed the channel (%u.%u): %s",
 		    id >> 16, id & 0xffff, said);

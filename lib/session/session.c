@@ -100,10 +100,13 @@ void
 session_lost(struct rmq *mq, const char *why, bool taken_back)
 {
 	static const struct rmq_refusal limit = { .kind = RMQ_REFUSAL_LIMIT };
+	static const struct rmq_refusal timeout = { .kind = RMQ_REFUSAL_ACK_TIMEOUT };
 	const struct rmq_refusal *refusal = why == mq->refused_text ? &mq->refused.cause : NULL;
 
 	if (!taken_back && mq->connection.error.refusal.kind == RMQ_REFUSAL_LIMIT)
 		refusal = &limit;
+	else if (!taken_back && mq->connection.error.refusal.kind == RMQ_REFUSAL_ACK_TIMEOUT)
+		refusal = &timeout;
 	mq->resubscribing = taken_back;
 	snprintf(mq->lost_text, sizeof mq->lost_text, "%s", why);
 	session_event(mq, (struct rmq_event){

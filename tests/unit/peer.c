@@ -218,6 +218,7 @@ keep_event(struct peer *p, const struct rmq_event *ev)
 		.type = ev->type, .tag = ev->delivery.tag, .cookie = ev->cookie, .code = ev->code, .heard_at = ev->heard_at,
 		.consumer = ev->delivery.consumer, .count = ev->count, .messages = ev->messages,
 		.redelivered = ev->delivery.redelivered, .given_up = ev->given_up, .taken_back = ev->taken_back,
+		.refusal = ev->refusal != NULL ? ev->refusal->kind : RMQ_REFUSAL_OTHER,
 	};
 	copy_text(to->text, sizeof to->text, ev->text);
 	copy_text(to->exchange, sizeof to->exchange, ev->type == RMQ_DELIVERED ? ev->delivery.exchange : ev->exchange);

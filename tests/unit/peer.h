@@ -27,6 +27,7 @@ struct peer_event {
 	unsigned	 consumer;
 	bool		 redelivered, given_up, taken_back;
 	int		 code;
+	enum rmq_refusal_kind refusal;
 	enum rmq_count	 count;
 	uint32_t	 messages;
 	int64_t		 heard_at;

@@ -91,14 +91,29 @@ requeues_follow_the_order_of_the_channels(void **state)
 static void
 a_timeout_on_a_parked_channel_drops_the_connection(void **state)
 {
+	const struct peer_event *lost;
 	struct peer p;
 
 	(void)state;
 	park(&p);
 	p.channel = CHANNEL;
 	peer_refuse_step(&p, AMQP_PRECONDITION_FAILED, "delivery acknowledgement on channel 1 timed out", 0);
-	assert_string_equal(peer_event(&p, RMQ_LOST)->text, "the broker took back messages that were held too long");
+	lost = peer_event(&p, RMQ_LOST);
+	assert_string_equal(lost->text, "the broker took back messages that were held too long");
+	assert_int_equal(lost->refusal, RMQ_REFUSAL_ACK_TIMEOUT);
 	assert_int_equal(rmq_window(p.mq, 0).owed, HELD);
+	peer_close(&p);
+}
+
+static void
+a_timeout_beside_a_parked_channel_is_reported_as_a_timeout(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	park(&p);
+	peer_refuse_step(&p, AMQP_PRECONDITION_FAILED, "PRECONDITION_FAILED - delivery acknowledgement timed out", 0);
+	assert_int_equal(peer_event(&p, RMQ_LOST)->refusal, RMQ_REFUSAL_ACK_TIMEOUT);
 	peer_close(&p);
 }
 
@@ -108,6 +123,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(requeues_follow_the_order_of_the_channels),
 		cmocka_unit_test(a_timeout_on_a_parked_channel_drops_the_connection),
+		cmocka_unit_test(a_timeout_beside_a_parked_channel_is_reported_as_a_timeout),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
