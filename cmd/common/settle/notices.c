@@ -32,6 +32,12 @@ notices_exempt(struct notices *n, unsigned consumer)
 	n->exempt |= bit_of(consumer);
 }
 
+bool
+notices_is_exempt(const struct notices *n, const struct rmq_delivery *d, const char *queue)
+{
+	return (n->exempt & bit_of(d->consumer)) != 0 || (!wear_limit_stated() && is_dead_job(d, queue));
+}
+
 void
 notices_delivered(struct notices *n, const struct rmq_delivery *d, const char *queue)
 {

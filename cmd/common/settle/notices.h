@@ -14,6 +14,7 @@ struct notices {
 };
 
 void	notices_exempt(struct notices *n, unsigned consumer);
+bool	notices_is_exempt(const struct notices *n, const struct rmq_delivery *d, const char *queue);
 void	notices_delivered(struct notices *n, const struct rmq_delivery *d, const char *queue);
 /*
  * Call when a message could not be copied to the end of its queue, so that it must be requeued instead.  Unless

@@ -33,6 +33,7 @@ scan_free(struct scan *s)
 bool
 scan_event(struct scan *s, const struct rmq_event *e)
 {
+	unsettled_event(s->unsettled, e, scan_stopping(s));
 	if (browse_event(s->browse, e, scan_stopping(s)))
 		return true;
 	if (e->type == RMQ_LOST)
@@ -134,6 +135,7 @@ scan_finish(struct scan *s, bool interrupted)
 	unsettled_abort(s->unsettled,
 	    interrupted ? "interrupted again" : "the run ended before the broker confirmed the copy");
 	s->copy_failed = unsettled_errors(s->unsettled).not_copied;
+	s->dropped = unsettled_errors(s->unsettled).dropped;
 	unsettled_free(s->unsettled);
 	s->ending = MAX(s->ending, ENDING_STOPPING);
 }

@@ -34,6 +34,7 @@ struct scan {
 	int64_t		 cancel_at;	/* when a postponed cancel of the consumers is due; -1: none is */
 	bool		 drained;	/* the scan stopped because it reached the end of its queues */
 	bool		 copy_failed;	/* set by scan_finish() if a message was requeued without the copy it needed */
+	bool		 dropped;	/* set by scan_finish(); see struct unsettled_errors */
 	struct scan_rest {		/* what each scanned queue had left at its last count */
 		uint64_t ready;		/* messages beyond the scan's end */
 		bool	 shared;	/* other consumers may hold messages */

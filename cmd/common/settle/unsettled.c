@@ -12,6 +12,7 @@
 #include "settle/duplicate.h"
 #include "settle/notices.h"
 #include "settle/rescue.h"
+#include "settle/timeout.h"
 #include "settle/unsettled.h"
 #include "settle/wear.h"
 #include "tool/tool.h"
@@ -32,6 +33,8 @@ struct item {
 	struct rmq_delivery	 delivery;
 	char			*bytes;		/* owns the data to which `delivery' points */
 	const char		*queue;
+	bool			 worn;		/* see wear_of() */
+	bool			 moving;	/* see unsettled_moving() */
 	bool			 needs_copy;	/* any requeue may drop the message; if false, basic.nack is safe */
 	bool			 optional;	/* unsettled_replace() asked for the copy, so its failure is no error */
 	struct outbox_message	*copy;
@@ -46,6 +49,7 @@ struct unsettled {
 	struct acks	 acks;
 	struct notices	 notices;
 	struct rescue	 rescue;
+	struct timeout	 timeout;
 	unsigned	 queue_types;	/* a bit for each rmq_queue_type from which a message has come */
 	int64_t		 retry_at;	/* when to publish nacked copies again; -1: at once */
 	int64_t		 give_up_at;	/* when a shutdown stops waiting for the confirms of copies */
@@ -79,12 +83,13 @@ unsettled_exempt(struct unsettled *u, unsigned consumer)
 
 /* Stores a delivery in the order of the tags.  A replaced or reclaimed one can be older than those already held. */
 static struct item *
-hold(struct unsettled *u, const struct rmq_delivery *d, const char *queue, bool needs_copy)
+hold(struct unsettled *u, const struct rmq_delivery *d, const char *queue, enum wear wear)
 {
 	struct item *item = malloc(sizeof *item), *older = TAILQ_LAST(&u->items[HELD], items);
 
 	if (item != NULL)
-		*item = (struct item){ .delivery = *d, .queue = queue, .needs_copy = needs_copy };
+		*item = (struct item){ .delivery = *d, .queue = queue, .worn = wear != FRESH,
+		    .needs_copy = wear == WORN_BY_RETURNS };
 	if (item == NULL || (item->bytes = duplicate_bytes(&item->delivery)) == NULL)
 		tool_fail(EX_OSERR, "cannot keep a message: out of memory");
 	while (older != NULL && older->delivery.tag > d->tag)
@@ -105,7 +110,7 @@ unsettled_add(struct unsettled *u, const struct rmq_delivery *d, const char *que
 	u->queue_types |= 1U << type;
 	u->saw_count = u->saw_count || (d->redelivered && wear_count(u->mq, d) > 0);
 	notices_delivered(&u->notices, d, queue);
-	return wear != FRESH && hold(u, d, queue, wear == WORN_BY_RETURNS)->needs_copy;
+	return wear != FRESH && hold(u, d, queue, wear)->needs_copy;
 }
 
 static void
@@ -157,6 +162,15 @@ unsettled_needs_copy(const struct unsettled *u, uint64_t tag)
 	const struct item *item = find_held(u, tag);
 
 	return item != NULL && item->needs_copy;
+}
+
+void
+unsettled_moving(struct unsettled *u, uint64_t tag)
+{
+	struct item *item = find_held(u, tag);
+
+	if (item != NULL)
+		item->moving = true;
 }
 
 bool
@@ -237,7 +251,7 @@ unsettled_replace(struct unsettled *u, const struct rmq_delivery *d, const char 
 	struct item *item = find_held(u, d->tag);
 
 	if (item == NULL)
-		item = hold(u, d, queue, false);
+		item = hold(u, d, queue, FRESH);
 	item->optional = true;
 	start_copy(u, item);
 }
@@ -470,6 +484,26 @@ unsettled_close(struct unsettled *u)
 	outbox_close(u->outbox);
 }
 
+static void
+suspect_worn(struct unsettled *u)
+{
+	const struct item *item;
+
+	for (enum state state = HELD; state < RECLAIMED; state++)
+		TAILQ_FOREACH(item, &u->items[state], next)
+			if (item->worn && !notices_is_exempt(&u->notices, &item->delivery, item->queue))
+				timeout_suspect(&u->timeout, item->queue,
+				    !item->moving && wear_limit_stated() && wear_may_be_last(u->mq, &item->delivery));
+}
+
+void
+unsettled_event(struct unsettled *u, const struct rmq_event *e, bool stopping)
+{
+	if (timeout_may_cause(e))
+		suspect_worn(u);
+	timeout_event(&u->timeout, u->mq, e, stopping);
+}
+
 /* The broker redelivers the originals after a lost connection, so unconfirmed copies must not be resent. */
 void
 unsettled_lost(struct unsettled *u)
@@ -510,7 +544,10 @@ unsettled_idle(const struct unsettled *u)
 struct unsettled_errors
 unsettled_errors(const struct unsettled *u)
 {
-	return u->errors;
+	struct unsettled_errors errors = u->errors;
+
+	errors.dropped = u->timeout.dropped;
+	return errors;
 }
 
 void

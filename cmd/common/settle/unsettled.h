@@ -24,18 +24,21 @@ struct unsettled_errors {
 	bool	not_copied;	/* a message near its delivery limit was requeued, because its copy failed */
 	bool	cannot_publish;	/* the connection for copies has failed, and no copy was confirmed since */
 	bool	cannot_replace;	/* a copy requested with unsettled_replace() has failed */
+	bool	dropped;	/* a consumer timeout took back a message that had reached the stated delivery limit */
 };
 
 /* `browsing' says that the caller requeues messages on purpose, as a peek does.  Exits if there is no memory. */
 struct unsettled *unsettled_new(const struct rmq_config *config, struct rmq *mq, bool browsing);
 void	unsettled_free(struct unsettled *u);
-/* Suppresses the warning about an unknown delivery limit for this consumer's queue. */
+/* Suppresses the warnings about the delivery limit of this consumer's queue. */
 void	unsettled_exempt(struct unsettled *u, unsigned consumer);
 
 /* Registers a delivery, which the queue's name must outlive.  Returns what unsettled_needs_copy() would. */
 bool	unsettled_add(struct unsettled *u, const struct rmq_delivery *d, const char *queue);
 /* True if a requeue might drop the message at its delivery limit, so that it must be republished instead. */
 bool	unsettled_needs_copy(const struct unsettled *u, uint64_t tag);
+/* Says that the caller has sent a copy elsewhere, and itself reports a failure, so that a timeout is no error. */
+void	unsettled_moving(struct unsettled *u, uint64_t tag);
 
 /* These return false if the tag's channel is gone. */
 bool	unsettled_ack(struct unsettled *u, uint64_t tag);
@@ -77,6 +80,8 @@ void	unsettled_requeue_all(struct unsettled *u);
 /* Gives up on all copies, requeues their originals at once, and flushes the socket.  `why' goes into warnings. */
 void	unsettled_abort(struct unsettled *u, const char *why);
 void	unsettled_close(struct unsettled *u);	/* closes the connection for copies; await unsettled_idle() first */
+/* Call for each event of the session, and before unsettled_lost(); see timeout.h.  Deliveries may be left out. */
+void	unsettled_event(struct unsettled *u, const struct rmq_event *e, bool stopping);
 void	unsettled_lost(struct unsettled *u);		/* call on RMQ_LOST, to forget all deliveries */
 
 void	unsettled_run(struct unsettled *u, int64_t now);
