@@ -12,6 +12,7 @@
 #include "loop/status.h"
 #include "move/mover.h"
 #include "move/verdict.h"
+#include "settle/timeout.h"
 #include "tool/plural.h"
 #include "tool/tool.h"
 
@@ -38,7 +39,7 @@ collect_facts(struct mover *m, const struct rmq_error *from)
 	    .retries_ended = m->retries_ended, .grew = m->audit.stopped_early, .prefetch_full = m->full,
 	    .drained = m->scan.drained, .lost_at_end = m->doubt, .closed = m->scan.ending == ENDING_CLOSED,
 	    .abandoned = browse_abandoned(m->scan.browse), .copy_failed = m->scan.copy_failed,
-	    .redelivered = m->source_link.repeated };
+	    .dropped = m->scan.dropped, .redelivered = m->source_link.repeated };
 
 	f.left_out = has_left_out(m);
 	f.same_error = f.publishes && strcmp(from->text, rmq_error(m->to->session)->text) == 0;
@@ -108,6 +109,9 @@ report_failures(const struct mover *m, const struct move_facts *f, const bool *r
 		tool_warn("%s %" PRIu64 " of the %" PRIu64 " message%s asked for in queue '%s'",
 		    f->signal != 0 ? "a signal ended the move after" : "found only", f->totals.selected, f->count,
 		    plural(f->count), m->plan->source);
+	if (reports[MOVE_DROPPED])
+		tool_warn("queue '%s' may have lost messages that were at its delivery limit; before you run this again, "
+		    TIMEOUT_REMEDY, m->plan->source);
 	if (reports[MOVE_CUT_SHORT])
 		tool_warn(SCAN_CUT_SHORT, f->signal != 0 ? "a signal" : "--count");
 	if (reports[MOVE_LEFT_OUT])

@@ -32,6 +32,7 @@ enum move_cause {
 	MOVE_LAST_ACKS,		/* the source's channel was not closed in order, so the last acks may be lost */
 	MOVE_UNVERIFIED,	/* the source has not answered since some acks, so they may be lost */
 	MOVE_ABANDONED,		/* the connection ended with deliveries that a quorum queue may now drop */
+	MOVE_DROPPED,		/* a consumer timeout took back messages that were at the stated delivery limit */
 	/* Messages that the move has not reached. */
 	MOVE_CUT_SHORT,		/* a signal or --count came before the end of the queue */
 	MOVE_LEFT_OUT,
@@ -65,6 +66,7 @@ struct move_facts {
 	bool		 lost_at_end;	/* the source was lost during the stop, after messages had been sent */
 	bool		 abandoned;	/* the connection ended with deliveries that a quorum queue may now drop */
 	bool		 copy_failed;	/* a message near its delivery limit was requeued without a copy */
+	bool		 dropped;	/* see MOVE_DROPPED */
 
 	/* Messages that may be in both places, beside totals.again and totals.in_flight; see audit.h. */
 	uint64_t	 lost_acks;	/* their acks were sent shortly before a connection was lost */

@@ -39,6 +39,8 @@ move_one(struct mover *m, struct move_copy *l, const struct rmq_delivery *d)
 		move_ledger_hold(&m->ledger, STAY_UNTOUCHED);
 	else if (!move_ledger_submit(&m->ledger, d->tag, l->properties.message_id, d->routing_key))
 		tool_fail(EX_OSERR, "cannot move a message: out of memory");
+	else
+		unsettled_moving(m->scan.unsettled, d->tag);
 	countdown_update(m);
 	if (m->plan->count >= 0 && m->ledger.totals.selected >= (uint64_t)m->plan->count)
 		move_stop(m);

@@ -90,6 +90,8 @@ static const struct row {
 	{ 65, STAYED(NOWHERE) | LINE(ABANDONED), { .abandoned = true, ONE(NOWHERE) } },
 	{ 75, 0, { DONE, .copy_failed = true } },
 	{ 65, STAYED(NOWHERE), { DONE, .copy_failed = true, ONE(NOWHERE) } },
+	{ 75, LINE(DROPPED), { DONE, .dropped = true } },
+	{ 65, STAYED(NOWHERE) | LINE(DROPPED), { DONE, .dropped = true, ONE(NOWHERE) } },
 };
 
 static void
