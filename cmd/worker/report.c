@@ -51,7 +51,7 @@ report_job(const struct runner_job *job, int64_t now)
 		snprintf(pid, sizeof pid, "process %ld, ", (long)job->pid);
 	tool_warn("running for %.1f s: %s%s, attempt %u%s", (double)(now - job->started) / 1000, pid,
 	    task_called(t), t->attempt > 0 ? t->attempt : 1,
-	    t->owned ? "" : ", already requeued by the broker");
+	    t->latest.owned ? "" : ", already requeued by the broker");
 }
 
 void

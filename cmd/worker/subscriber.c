@@ -104,11 +104,11 @@ count_unstarted(const struct worker *w, struct admission_facts *f)
 
 	f->counted_since = f->now;
 	SCHEDULE_FOREACH_IN(t, &w->schedule, TASK_WAITING)
-		if (task_is_unstarted(t) && !t->counted) {
+		if (task_is_unstarted(t) && !t->latest.counted) {
 			f->unstarted++;
 		} else if (task_is_unstarted(t) && can_copy) {
 			f->counted++;
-			f->counted_since = loop_earlier(f->counted_since, t->since);
+			f->counted_since = loop_earlier(f->counted_since, t->latest.since);
 		}
 }
 

@@ -113,7 +113,7 @@ until_lost(struct worker *w, const struct rmq_event *e)
 	const struct task *t;
 
 	SCHEDULE_FOREACH(t, &w->schedule)
-		if (t->owned)
+		if (t->latest.owned)
 			departures_requeued(&t->copies->departures, t);
 	if (e->taken_back || e->code != 0)
 		return;

@@ -20,6 +20,8 @@ usage: peer.py COMMAND ...      on the broker of AMQP_URL; 1 and a line on stder
                                          a retrying consumer or a shovel without a destination does
   refuse QUEUE DEAD                      give its message back until it is in the queue DEAD, and
                                          print how often it came
+  exhaust QUEUE DEAD N                   reject its messages until the delivery limit has sent N to the queue DEAD
+  wear QUEUE N TIMES                     reject each of its N messages so many times, and leave them there
   subscribe EXCHANGE TYPE N KEY...       print " [*] Waiting", then N times KEY:BODY; a KEY that
                                          begins with { is the arguments of the binding
 ARGUMENTS, OPTIONS and PROPERTIES are JSON objects.
@@ -170,6 +172,25 @@ def refuse(channel, queue, dead):
     print(times)
 
 
+def exhaust(channel, queue, dead, count):
+    for method, _, _ in channel.consume(queue, inactivity_timeout=0.1):
+        if method:
+            channel.basic_reject(method.delivery_tag, requeue=True)
+        elif passive(channel, dead).message_count >= int(count):
+            break
+    channel.cancel()
+
+
+def wear(channel, queue, count, times):
+    for _ in range(int(times)):
+        deliveries = channel.consume(queue)
+        tags = [next(deliveries)[0].delivery_tag for _ in range(int(count))]
+        channel.cancel()
+        for tag in tags:
+            channel.basic_reject(tag, requeue=True)
+        await_depth(channel, TIMEOUT, count, queue)
+
+
 def plain(value):
     """What JSON lacks, as text: bytes in base64, times in ISO 8601 and UTC, whether pika names the zone or not."""
     if isinstance(value, datetime.datetime):
@@ -204,7 +225,7 @@ def subscribe(channel, name, kind, count, *keys):
 
 COMMANDS = {f.__name__.replace("_", "-"): f for f in (
     version, depth, consumers, await_depth, await_consumers, declare, exchange, bind, drop, drop_exchange,
-    publish, get, get_json, republish, refuse, subscribe)}
+    publish, get, get_json, republish, refuse, exhaust, wear, subscribe)}
 
 
 def run(url, name=None, *words):

@@ -53,6 +53,15 @@ wear_shows_quorum(const struct rmq_delivery *d)
 	return rmq_has_header(d->properties, COUNT) || rmq_has_header(d->properties, ACQUIRED);
 }
 
+int64_t
+wear_deliveries(const struct rmq_table *headers)
+{
+	int64_t acquired = headers_number(headers, ACQUIRED, INT32_MAX);
+	int64_t count = acquired >= 0 ? acquired : headers_number(headers, COUNT, INT32_MAX);
+
+	return count > 0 ? count : 0;
+}
+
 static const struct rmq_table *
 headers_of(struct rmq *mq, const struct rmq_delivery *d)
 {

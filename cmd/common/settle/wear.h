@@ -24,6 +24,8 @@ int64_t	wear_limit(void);	/* -1: unlimited */
 int64_t	wear_threshold(void);	/* the delivery count from which a message is worn */
 bool	wear_nack_counts(const struct rmq *mq);	/* against the limit, on this broker */
 bool	wear_shows_quorum(const struct rmq_delivery *d);	/* every redelivery of a quorum queue does */
+/* The earlier deliveries that a quorum queue has counted, whether or not against its limit; 0 if it shows none. */
+int64_t	wear_deliveries(const struct rmq_table *headers);
 int	wear_prevent_restart(void);	/* says why, and returns the exit status that supervisors treat as final */
 
 /* These may call rmq_decode_properties(). */

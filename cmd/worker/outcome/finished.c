@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See worker/outcome/finished.h. */
+#include <sys/param.h>
+
 #include <sha256.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -70,7 +72,6 @@ finished_content(const struct task *t, const struct rmq_delivery *d, const struc
 	return t->has_id || is_request ? policy_content(d, p) : 0;
 }
 
-/* A peer may hold the redelivery for as long as this worker did.  The broker checks only periodically, hence twice. */
 void
 finished_add(struct finished *f, const struct task *t, bool succeeded, int64_t now)
 {
@@ -80,7 +81,9 @@ finished_add(struct finished *f, const struct task *t, bool succeeded, int64_t n
 	f->memory[f->next].content = t->content;
 	f->memory[f->next].succeeded = succeeded;
 	f->memory[f->next].anonymous = is_anonymous(t);
-	f->memory[f->next].expires_at = now + 2 * t->timed_out_after_ms;
+	f->memory[f->next].ended_at = now;
+	f->memory[f->next].timeout_ms = t->latest.timeout_ms;
+	f->memory[f->next].count = t->latest.count;
 	f->memory[f->next].queue = t->queue;
 	memcpy(f->memory[f->next].id, t->label, sizeof t->label);
 	f->next = (f->next + 1) % f->places;
@@ -90,6 +93,18 @@ static bool
 is_equal(const struct finished_place *place, const struct task *t)
 {
 	return place->content == t->content && place->queue == t->queue && strcmp(place->id, t->label) == 0;
+}
+
+/*
+ * Each delivery since the recorded one may have been held by a peer until its timeout.  The broker checks only
+ * periodically, hence twice that.  A classic queue counts no deliveries.
+ */
+static bool
+has_expired(const struct finished_place *place, const struct task *t)
+{
+	int64_t deliveries = MAX(t->latest.count - place->count, 1);
+
+	return place->anonymous && (t->latest.since - place->ended_at) / deliveries > 2 * place->timeout_ms;
 }
 
 static void
@@ -110,7 +125,7 @@ finished_take(struct finished *f, const struct task *t, bool *succeeded)
 		if (!is_equal(place, t))
 			continue;
 		forget(f, place);
-		if (!place->anonymous || t->since <= place->expires_at) {
+		if (!has_expired(place, t)) {
 			*succeeded = place->succeeded;
 			return true;
 		}
@@ -131,14 +146,19 @@ finished_forget_anonymous(struct finished *f, struct schedule *s)
 			forget(f, &f->memory[i]);
 }
 
+/* Only the oldest delivery shows how long the timeout is.  Younger ones are taken back along with it. */
 void
 finished_note_timeout(struct schedule *s, int64_t now)
 {
+	int64_t oldest = now;
 	struct task *t;
 
 	SCHEDULE_FOREACH(t, s)
-		if (t->owned)
-			t->timed_out_after_ms = now - t->since;
+		if (t->latest.owned)
+			oldest = MIN(oldest, t->latest.since);
+	SCHEDULE_FOREACH(t, s)
+		if (t->latest.owned)
+			t->latest.timeout_ms = now - oldest;
 }
 
 void

@@ -13,7 +13,8 @@
  * delivered again.  After a lost connection, an equal job could come in the place of one whose ack did arrive.
  *
  * Another worker may get that redelivery, and a later equal job must then not be taken for it.  Such a job is therefore
- * forgotten when an equal one is delivered for the first time, or when a peer could have held it until its own timeout.
+ * forgotten when an equal one is delivered for the first time, or when the peers that have had it since could each have
+ * held it until their own timeout.  No record may lengthen another, as it can be that of an earlier, equal job.
  */
 #ifndef FINISHED_H
 #define FINISHED_H
@@ -29,7 +30,8 @@ struct finished {
 		uint64_t	 content;	/* 0: nothing is here */
 		bool		 succeeded;	/* its command; else a copy of it is where failed messages go */
 		bool		 anonymous;	/* a job that forwards, and has no id */
-		int64_t		 expires_at;	/* an anonymous job matches no later delivery */
+		int64_t		 ended_at;	/* an anonymous job's record expires by this and the next two */
+		int64_t		 timeout_ms, count;	/* see struct task_delivery */
 		const struct worker_queue *queue;
 		char		 id[TASK_LABEL];
 	} *memory;			/* NULL: nothing was added yet */

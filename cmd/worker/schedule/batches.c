@@ -14,8 +14,8 @@ schedule_batch(const struct schedule *s, size_t size, int64_t wait_ms, int64_t n
 
 		if (t == NULL)
 			continue;
-		if (!t->alone && lane->counts[TASK_WAITING] < size && t->since + wait_ms > now)
-			start = t->since + wait_ms;
+		if (!t->alone && lane->counts[TASK_WAITING] < size && t->latest.since + wait_ms > now)
+			start = t->latest.since + wait_ms;
 		if (best == NULL || start < *when || (start == *when && t->place.sequence < best->place.sequence)) {
 			best = t;
 			*when = start;
