@@ -31,6 +31,13 @@ start_stage() { # [OPTION...]
 		until [ -e go ]; do sleep 0.02; done; printf %s "$body"'
 }
 
+# The job notes its worker's name in ./runs, and lasts until that worker's next timeout.
+start_outlasting() { # NAME
+	spawn "$1" worker -q "$q" --attempts 1 --forward "$q.next" -- sh -c 'echo "$0" >>runs
+		taken() { grep -c "broker requeued the" "$0.err"; }
+		n=$(taken); until [ "$(taken)" -gt "$n" ]; do sleep 0.05; done; cat' "$1"
+}
+
 await_timeout() { await_log 'broker requeued the' stage.err; }
 
 fill_target() {
@@ -123,15 +130,48 @@ finish() {
 
 @test "two workers end a job without an id that always outlasts the consumer timeout" {
 	publish_pika '' "$q" task
-	for name in stage peer; do
-		spawn $name worker -q "$q" --attempts 1 --forward "$q.next" -- sh -c 'echo run >>runs
-			taken() { grep -c "broker requeued the" "$0.err"; }
-			n=$(taken); until [ "$(taken)" -gt "$n" ]; do sleep 0.05; done; cat' $name
-	done
+	for name in stage peer; do start_outlasting $name; done
 	await 10 holds 1 "$q.next"
 	finish
 	[ "$(wc -l <runs)" -le 2 ]
 	await_depth 10 "$(wc -l <runs)" "$q.next"
+}
+
+@test "five workers run a job without an id at most once each, although a round of them takes five timeouts" {
+	for name in stage b c d e; do start_outlasting $name; done
+	await_consumers 10 5 "$q"
+	publish_pika '' "$q" task
+	await 10 holds 1 "$q.next"
+	finish
+	[ "$(sort runs | uniq -d)" = '' ]
+	await_depth 10 "$(wc -l <runs)" "$q.next"
+	[ "$(wc -l <runs)" -ge 4 ] || skip 'the broker gave too few timeouts'
+}
+
+# The stage gets each job from a peer, and another consumer takes it after the stage's own timeout. With retry
+# queues, the third job would be dead-lettered for the timeouts of the first two.
+# bats test_tags=slow
+@test "three equal jobs that come 20 seconds apart, and that a peer holds first, all run" {
+	drop "$q.dead"
+	spawn stage worker -q "$q" --forward "$q.next" -- sh -c 'echo run >>runs; until [ -e go ]; do sleep 0.02; done; cat'
+	for n in 1 2 3; do
+		SECONDS=0
+		await_consumers 10 1 "$q"
+		kill -USR1 "$stage_pid"
+		await_consumers 10 0 "$q"
+		publish_pika '' "$q" task
+		spawn peer worker -q "$q" --max-jobs 1 --on-lost kill -- sleep 60
+		await_log 'broker requeued the' peer.err
+		await_end "$peer_pid"
+		rm -f go peer.err
+		kill -USR1 "$stage_pid"
+		await 60 eval '[ "$(grep -c "broker requeued the" stage.err)" -ge $n ]'
+		[ "$(receive -q "$q" -c 1 -W 60)" = task ]
+		touch go
+		await_depth 10 $n "$q.next"
+		[ $n -eq 3 ] || [ $SECONDS -ge 20 ] || sleep $((20 - SECONDS))
+	done
+	[ "$(wc -l <runs)" -eq 3 ]
 }
 
 @test "a job without an id runs again after a lost connection, even if the consumer timeout came first" {

@@ -183,12 +183,10 @@ def exhaust(channel, queue, dead, count):
 
 def wear(channel, queue, count, times):
     for _ in range(int(times)):
-        deliveries = channel.consume(queue)
-        tags = [next(deliveries)[0].delivery_tag for _ in range(int(count))]
-        channel.cancel()
-        for tag in tags:
-            channel.basic_reject(tag, requeue=True)
         await_depth(channel, TIMEOUT, count, queue)
+        for method, _, _ in [channel.basic_get(queue) for _ in range(int(count))]:
+            channel.basic_reject(method.delivery_tag, requeue=True)
+    await_depth(channel, TIMEOUT, count, queue)
 
 
 def plain(value):
