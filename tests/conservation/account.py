@@ -9,7 +9,7 @@ from collections import Counter, namedtuple
 
 import pika
 
-from scenario import ORDER_JOURNAL
+from scenario import ORDER_JOURNAL, WARNINGS
 
 SETTLE_SECONDS = 10  # for requeued and dead-lettered messages that are still on their way inside the broker
 DRAIN_SECONDS = 60
@@ -18,6 +18,7 @@ PLACES = {"": "queued", ".second": "queued", ".moved": "moved", ".full": "moved"
           ".named": "moved", ".work": "moved",
           ".dead": "dead", ".parked": "dead", ".named.dead": "dead", ".work.dead": "dead", ".by-name": "dead by name"}
 SUFFIXES = [*PLACES, ".bystander", ".first", ".retry.50ms", ".retry.2s", ".next", ".stray"]
+LONG_TIMEOUT = {"x-consumer-timeout": 2 * DRAIN_SECONDS * 1000}
 NOT_FOUND, PRECONDITION_FAILED = 404, 406
 
 Delivery = namedtuple("Delivery", "method properties body")
@@ -43,11 +44,11 @@ class Broker:
             return False
         return True
 
-    def consume(self, queue, deliveries):
+    def consume(self, queue, deliveries, arguments):
         """Returns whether it got as far as its marker."""
         marker, deadline = MARKER + uuid.uuid4().hex.encode(), time.monotonic() + DRAIN_SECONDS
         marked = self.mark(queue, marker)
-        for method, properties, body in self.channel.consume(queue, inactivity_timeout=0.1):
+        for method, properties, body in self.channel.consume(queue, inactivity_timeout=0.1, arguments=arguments):
             assert time.monotonic() < deadline, f"no marker from {queue}"
             if method is None:
                 marked = marked or self.mark(queue, marker)
@@ -59,22 +60,22 @@ class Broker:
                 deliveries.append(Delivery(method, properties, body))
         return False
 
-    def take_all(self, queue):
+    def take_all(self, queue, arguments=None):
         """Consumes up to a marker of its own, because the depth that a quorum queue reports can be stale."""
         deliveries = []
         try:
-            while not self.consume(queue, deliveries):
+            while not self.consume(queue, deliveries, arguments):
                 self.open_channel()
         except pika.exceptions.ChannelClosedByBroker as error:
             self.open_channel()
             if error.reply_code == PRECONDITION_FAILED:  # a consumer timeout
-                return deliveries + self.take_all(queue)
+                return deliveries + self.take_all(queue, arguments)
             if error.reply_code != NOT_FOUND:
                 raise
         return deliveries
 
-    def drain(self, queue):
-        return [int(delivery.body) for delivery in self.take_all(queue)]
+    def drain(self, queue, arguments=None):
+        return [int(delivery.body) for delivery in self.take_all(queue, arguments)]
 
     def delete(self, name):
         for suffix in SUFFIXES:
@@ -108,6 +109,11 @@ def saved_numbers(folder):
     return [int(json.loads(line)["payload"]) for line in lines]
 
 
+def warned_of_loss(folder):
+    path = folder / WARNINGS
+    return path.exists() and "may have dropped or dead-lettered" in path.read_text()
+
+
 def suffixes_in_use(scenario):
     script = scenario.script("")
     return [suffix for suffix in PLACES if f"$q{suffix}" in script or suffix in (".dead", ".work.dead")]
@@ -123,9 +129,10 @@ def collect(broker, scenario, name, folder):
     deadline = time.monotonic() + SETTLE_SECONDS
     while scenario.queue.name != "stream":
         for suffix in suffixes_in_use(scenario):
-            places[PLACES[suffix]] += broker.drain(name + suffix)
+            arguments = LONG_TIMEOUT if scenario.queue.exhausted and not suffix else None
+            places[PLACES[suffix]] += broker.drain(name + suffix, arguments)
         found = set().union(*(numbers for place, numbers in places.items() if place != "dead by name"))
-        if published <= found or time.monotonic() > deadline:
+        if published <= found or warned_of_loss(folder) or time.monotonic() > deadline:
             break
         broker.connection.sleep(0.1)
     return places
@@ -188,8 +195,8 @@ def retries(scenario):
 
 def keys_are_promised(scenario):
     """Dead-lettering with a key replaces it, as do a quorum retry queue and a copy that must go by name."""
-    return not (scenario.queue.name == "chain-end" or scenario.uses("$q.bouncing") or retries(scenario)
-                or scenario.lacks_permissions())
+    return not (scenario.queue.name == "chain-end" or scenario.queue.exhausted or scenario.uses("$q.bouncing")
+                or retries(scenario) or scenario.lacks_permissions())
 
 
 def violations(broker, scenario, name, folder):
@@ -207,7 +214,7 @@ def violations(broker, scenario, name, folder):
     bystander = Counter(broker.drain(name + ".bystander"))
     resent = {number for step in scenario.steps if step.fault for number in step.publishes}
     result = {
-        "lost": published - found - Counter(saved + retried),
+        "lost": [] if warned_of_loss(folder) else published - found - Counter(saved + retried),
         "never published": found.keys() - published.keys(),
         "bystander changed": (broadcast - bystander).keys() | (bystander - broadcast).keys() - resent,
         "wrongly selected": list(wrongly_selected(scenario, places)),

@@ -34,8 +34,9 @@ class Generator:
         self.choose, self.queue, self.without, self.repeatable = choose, queue, without, repeatable
         self.distinct_keys = self.pick(False, False, True)
         self.limit = self.newer(f"--delivery-limit {queue.delivery_limit}") if queue.delivery_limit else ""
-        # Dead-lettering into a chain-end queue has replaced the routing keys.
-        self.filters = [f for f in FILTERS if queue.name != "chain-end" or "routing-key" not in f]
+        # Dead-lettering into these queues has replaced the routing keys.
+        keeps_keys = queue.name != "chain-end" and not queue.exhausted
+        self.filters = [f for f in FILTERS if keeps_keys or "routing-key" not in f]
         if self.distinct_keys:
             self.filters = [f for f in self.filters if not f.endswith("=order.b")]
         self.next_number = 1001
@@ -176,11 +177,12 @@ class Generator:
 
     def outlast_timeout(self):
         """Commands that hold messages for longer than the consumer timeout, and must still finish."""
+        prefetch, mode, selection = self.prefetch(), self.pick("", "-P4", "-p 10"), self.pick("", *self.filters)
         return self.pick(
-            Step(words("receive -q $q --until-empty", self.prefetch(), "| reader.sh 1000 0.07 >>processed"), (1,),
+            Step(words("receive -q $q --until-empty", prefetch, "| reader.sh 1000 0.07 >>processed"), (1,),
                  drains=True),
-            Step(words("worker -q $q --until-empty", self.pick("", "-P4", "-p 10"), "-- handler.sh lines slow")),
-            Step(words("move --rate 15", self.pick("", *self.filters), "$q $q.moved"), (0, 1), selects="abc"),
+            Step(words("worker -q $q --until-empty", mode, "-- handler.sh lines slow")),
+            Step(words("move --rate 15", selection, "$q $q.moved"), (0, 1), selects=FILTERS.get(selection, "abc")),
             Step("receive -q $q --peek --rate 15 >/dev/null", (0, 1), read_only=True))
 
     def move_back(self):
@@ -325,6 +327,12 @@ class Generator:
             # Such a queue is deleted when a consumer exits, so only the last step consumes, and takes everything.
             return [*self.sequence("peek", "dry_run", "publish", "expect", "expect_none"),
                     self.worker("empty", "pause")]
+        if self.queue.exhausted:
+            # Only one step, so that each loss has one cause. A scan has no timeout, and so no fault.
+            step = self.outlast_timeout()
+            if step.command.startswith("move") or "--peek" in step.command:
+                return [replace(step, statuses=(0,), ordered=False)]
+            return [replace(step, statuses=(*step.statuses, 75), fault=True, excused_by_warning=True)]
         if self.queue.times_out:
             steps = [self.outlast_timeout() for _ in range(self.pick(1, 2))]
             return [replace(step, statuses=(*step.statuses, 75), fault=True) for step in steps]

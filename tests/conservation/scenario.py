@@ -17,6 +17,7 @@ KEYED = "--dead-letter-exchange $q.dlx"
 AS_CONSUMER = "AMQP_URL=$CONSUMER_URL"  # see vhosts.bash
 AS_READER = "AMQP_URL=$READER_URL"
 ORDER_JOURNAL = "order.journal"  # see handler.sh
+WARNINGS = "warnings"  # the standard error of the step that is excused_by_warning
 DIRECT_CLIENTS = "steady.py", "mixed.py", "disturb.py", "progress.py", "heard"  # they use DIRECT_URL
 SECOND_QUEUE = range(501, 511)
 THIN_LINK_RATE, THIN_LINK_PADDING = 100000, 8000  # bytes a second, and in each initial message
@@ -40,7 +41,8 @@ class Queue:
     ordered: bool = True
     bounded: bool = False  # and filled by the initial messages
     keyed: bool = False  # dead letters reach $q.parked only under their original routing key
-    times_out: bool = False  # on a broker whose consumer timeout is a second
+    times_out: bool = False  # its consumer timeout is a second
+    exhausted: bool = False  # its messages have died of another queue's delivery limit, and keep that count
     low_memory: bool = False  # on a broker whose memory watermark the steps may lower
     url_variable: str = "AMQP_URL"  # names a prepared virtual host; without it, the queue is left out
 
@@ -78,6 +80,8 @@ QUEUES = [
     Queue("keyed-quorum", f"{QUORUM} {KEYED}", quorum=True, keyed=True),
     Queue("timeout", times_out=True, url_variable="TIMEOUT_URL"),
     Queue("timeout-quorum", QUORUM, quorum=True, times_out=True, url_variable="TIMEOUT_URL"),
+    Queue("exhausted", f"{QUORUM} --arg x-consumer-timeout:int=1000", quorum=True, times_out=True, exhausted=True,
+          url_variable="EXHAUSTED_URL"),
     Queue("low-memory", low_memory=True, url_variable="SMALL_URL"),
     Queue("low-memory-quorum", QUORUM, quorum=True, low_memory=True, url_variable="SMALL_URL"),
 ]
@@ -97,9 +101,11 @@ class Step:
     selects: str = ""  # the keys of the messages that it may move, of "abc"
     bounces: int = 0  # copies of each message that a full target may dead-letter back
     copies_in: str = ""  # the queue in which it may leave copies
+    excused_by_warning: bool = False  # it may lose what its queue drops at a timeout, if it warns of that
 
     def line(self):
-        line = f"{self.command}; status_in {' '.join(map(str, self.statuses))}"
+        command = f"{{ {self.command}; }} 2>>{WARNINGS}" if self.excused_by_warning else self.command
+        line = f"{command}; status_in {' '.join(map(str, self.statuses))}"
         return line if self.repeats == 1 else f"for _ in $(seq {self.repeats}); do {line}; done"
 
 
@@ -170,6 +176,8 @@ class Scenario:
                 yield f"queue declare --queue-type classic --max-length 3 --overflow reject-publish{overflow} {name}"
         if self.queue.name == "chain-end":
             yield f"queue declare --message-ttl 0 {DEAD_LETTERS} $q $q.first; queue bind $q.first $q"
+        elif self.queue.exhausted:
+            yield f"queue declare {QUORUM} {DEAD_LETTERS} $q $q.first; queue bind $q.first $q"
         else:
             yield "queue bind $q $q"
         if self.queue.name == "stream":
@@ -190,9 +198,11 @@ class Scenario:
         yield f"set -e -o pipefail; q={name} count={self.count}; PATH={HERE}:$PATH; export XDG_STATE_HOME=$PWD"
         yield STATUS_IN
         if self.queue.url_variable != "AMQP_URL":
-            yield f"export AMQP_URL=${self.queue.url_variable}  # see conservation.bats and vhosts.bash"
+            yield f"export AMQP_URL=${self.queue.url_variable}  # see the bats files and vhosts.bash"
         yield from self.declarations()
         yield from (self.publication(*block) for block in self.blocks())
+        if self.queue.exhausted:
+            yield f"/usr/bin/python3 {HERE.parent}/helpers/peer.py exhaust $q.first $q $count"
         if self.queue.name == "chain-end" or self.expired:
             yield f"queue wait --messages $count {self.queue.dead if self.expired else '$q'}"
         if any(map(self.uses, DIRECT_CLIENTS)) or self.consumer == "forward":
