@@ -110,8 +110,8 @@ report_failures(const struct mover *m, const struct move_facts *f, const bool *r
 		    f->signal != 0 ? "a signal ended the move after" : "found only", f->totals.selected, f->count,
 		    plural(f->count), m->plan->source);
 	if (reports[MOVE_DROPPED])
-		tool_warn("queue '%s' may have lost messages that were at its delivery limit; before you run this again, "
-		    TIMEOUT_REMEDY, m->plan->source);
+		tool_warn("queue '%s' may have lost messages that were at its delivery limit; "
+		    "before you run this again, " TIMEOUT_REMEDY, m->plan->source);
 	if (reports[MOVE_CUT_SHORT])
 		tool_warn(SCAN_CUT_SHORT, f->signal != 0 ? "a signal" : "--count");
 	if (reports[MOVE_LEFT_OUT])

@@ -13,7 +13,8 @@ setup() {
 	cd "$BATS_TEST_TMPDIR" || return
 	need_control ctl
 	q=worn_$BATS_TEST_NUMBER
-	warning='warning: the broker took back messages near the delivery limit'
+	warning='warning: the broker took back messages near the delivery limit of queue'
+	remedy="raise the consumer timeout (by default, the broker's consumer_timeout)"
 }
 
 teardown() {
@@ -130,7 +131,7 @@ has_all() { # ROW QUEUE...
 	be_impatient 1000 200
 	start_worker
 	finish_after_timeout
-	[ "$(grep -c "$warning of queue '$q', and may have dropped or dead-lettered them" worker.err)" -eq 1 ]
+	[ "$(grep -c "$warning '$q', and may have dropped or dead-lettered them; to prevent that, $remedy" worker.err)" = 1 ]
 }
 
 @test "a worker warns only once, however many timeouts take back a worn message" {
@@ -208,7 +209,7 @@ name_for_timeout() { limits_classic || q=$q.$(printf %0150d 0); }
 	be_impatient 1000 200
 	run -75 move --delivery-limit 2 --filter k=a --rate 3 "$q" "$q.t"
 	[[ $output == *"$warning"* ]]
-	[[ $output == *"at its delivery limit; before you run this again, raise the consumer timeout"* ]]
+	[[ $output == *"may have lost messages that were at its delivery limit; before you run this again, $remedy"* ]]
 
 	be_patient
 	drop "$q" "$q.t"
