@@ -31,7 +31,7 @@ class Scenario:
     before: str = ""  # prepares the first run
     between: str = ""  # happens after each run that had a fault
     after: str = ""  # a later use of what the runs left, which must succeed
-    beside: str = ""  # a server that runs meanwhile
+    beside: str = ""  # a server that consumes $Q.rpc meanwhile
     done: tuple[int, ...] = (0,)  # the statuses of a run that has finished the work
     stopped: int | None = None  # the status after SIGTERM or SIGHUP; None: the signal may end the program
     resumes: bool = False  # `before` finishes the first message, so no run may repeat it

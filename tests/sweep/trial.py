@@ -22,7 +22,7 @@ from scenarios import MESSAGES, PROGRAMS
 PATIENCE = 90  # seconds for anything that must end
 MAX_TRACE = 20 << 20  # bytes; a run that exceeds it spins
 LONG_LIMITS = "--connect-timeout 60"
-SHORT_LIMITS = "--connect-timeout 5 --retry-time 2 -W 8"
+SHORT_LIMITS = "--connect-timeout 5 --retry-time 2 -W 15"  # -W outlasts the other limits, which name the cause.
 # Only root could read the arguments of a program after its first prctl(), which makes it undumpable.
 STAY_DUMPABLE = "-e inject=prctl:retval=0:when=1"
 
@@ -94,6 +94,7 @@ class Trial:
             fill(self.queue)
         if self.scenario.beside:
             self.server = self.start(f"cd $SWEEP_PROGRAMS; exec {self.scenario.beside}")[0]
+            wait_until(lambda: declare(self.name("$Q.rpc")).consumer_count > 0)
         if failure := self.step(self.scenario.before):
             raise RuntimeError(f"cannot prepare the scenario: {failure}")
 
