@@ -18,7 +18,9 @@ ERRORS = [
     ("openat", ON_DISK + ".*O_(CREAT|TMPFILE)", "ENOSPC EDQUOT"),
     ("openat read pread64 getdents64 newfstatat fstat statx access faccessat readlink readlinkat", ON_DISK,
      "EIO ESTALE"),
-    ("close unlink unlinkat ftruncate fchmod fchown", ON_DISK, "EIO"),
+    ("unlink unlinkat ftruncate fchmod fchown", ON_DISK, "EIO"),
+    # A close that fails still releases its descriptor. With strace it does not, so a job's output would stay open.
+    ("close", ON_DISK + "(?!WORK/tmp/)", "EIO"),
     ("openat", "O_TMPFILE", "EOPNOTSUPP"),
     ("link linkat", "", "EPERM"),
     ("flock fcntl", "LOCK_(EX|SH)|SETLK", "ENOLCK"),
@@ -80,7 +82,8 @@ class Fault:
     spare: bool = False  # a whole sweep tries another error of the same kind at this call
 
     def __str__(self):
-        return f"{self.what}{'+' * self.lasting}:{self.call.name}:{self.call.file}:{self.number or 'all'}"
+        place = f"{self.call.file}:{self.number}" if self.number else "all"
+        return f"{self.what}{'+' * self.lasting}:{self.call.name}:{place}"
 
     @property
     def is_signal(self):
