@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # move past the broker's consumer timeout.
-# bats file_tags=harm,newbroker
+# bats file_tags=harm
 
 bats_require_minimum_version 1.5.0
 load ../broker
@@ -19,9 +19,10 @@ setup() {
 drain() { receive -q "$1" --until-empty; }
 
 fill_with_timeout() {
+	limits_classic || skip 'a scan has no consumer timeout since RabbitMQ 4.3'
 	need_control ctl
 	be_impatient 1000 300
-	fill "$q" 20 --queue-type "$(limits_classic && echo classic || echo quorum)"
+	fill "$q" 20 --queue-type classic
 }
 
 # Only a copy that awaits its confirm at the moment of a timeout can be repeated.
