@@ -11,6 +11,7 @@ setup_file() { new_vhost; }
 
 @test "a scan loses no dead letter at a consumer timeout, and a worker or receiver loses none without a warning" {
 	can_delay || skip 'dead letters keep their count since RabbitMQ 4.3'
+	keep_timers_set
 	local -a options
 	read -r -a options <<<"--queues exhausted --count 10 --seed $RMQ_SEED ${RMQ_CONSERVATION:-}"
 	cd "$BATS_TEST_TMPDIR"

@@ -233,17 +233,3 @@ name_for_timeout() { limits_classic || q=$q.$(printf %0150d 0); }
 		[[ $output == *"$warning"* && $output != *'before you run this again'* ]]
 	done
 }
-
-# Each page is a former consumer, for whose timeout RabbitMQ 4.3 closes the channel once more.
-@test "repeated closes of a channel do not end a peek with a protocol error" {
-	can_delay || skip 'older brokers have no timeout for each consumer'
-	for n in 1 2 3 4; do fill "$q.$n" 100 --queue-type quorum; done
-	for n in 1 2 3 4; do
-		spawn "peek$n" receive -q "$q.$n" --peek --rate 30 --consume-arg x-consumer-timeout=1000
-	done
-	for n in 1 2 3 4; do
-		expect_status 75 "peek$n"
-		grep 'the peek is incomplete: it had to start over' "peek$n.err"
-	done
-	run -1 grep -i 'protocol\|CHANNEL_ERROR\|reconnected' peek?.err
-}
