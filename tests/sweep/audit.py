@@ -18,7 +18,6 @@ ALLOWED = [
     ("a kill can leave the reason of a spooled message", r"^left the file spool/.*\.why$", "^KILL"),
     ("a kill can leave an empty temporary file", r"^left the empty file tmp/worker\.N$", "^KILL"),
     ("a flush goes on after a message that it cannot read", "^wrong order", r"^E.*spool/new/\d"),
-    ("a short time limit can end the last attempt to connect", "^blames a time limit", r"^E.*socket"),
     ("a file stays if it cannot be deleted", "^left the (empty )?file", r"^E\S* unlink"),
     ("glibc aborts without getrandom", "^(crashed|does not name the cause)", r"^E\S* getrandom"),
     ("without /dev/fd, each possible descriptor is tried", "^spins", r'^E\S* openat\("/dev/fd"'),
@@ -34,7 +33,8 @@ def excuse(problem, strikes):
 
 
 def names_cause(fault, run):
-    return os.strerror(getattr(errno, fault.what)).lower() in run.said.lower()
+    cause = "timed out" if fault.what == "ETIMEDOUT" else os.strerror(getattr(errno, fault.what))
+    return cause.lower() in run.said.lower()
 
 
 def claims_success(scenario, fault, run):
@@ -81,7 +81,7 @@ def check_failed_run(scenario, fault, run, healthy):
     elif run.status == 0 and 0 not in scenario.done:
         yield "hides a failure behind status 0"
     elif not names_cause(fault, run) and run.status not in scenario.done:
-        yield "blames a time limit" if fault.lasting and "timed out" in run.said else "does not name the cause"
+        yield "does not name the cause"
     elif not names_cause(fault, run) and "warning" in run.said and "warning" not in healthy.said:
         yield "warns of another cause"
 
