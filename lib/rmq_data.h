@@ -118,6 +118,7 @@ uint64_t rmq_hash_mix(uint64_t hash);
 bool	 rmq_bytes_equal(struct rmq_bytes a, struct rmq_bytes b);	/* absent equals empty */
 bool	 rmq_bytes_contain(struct rmq_bytes, const char *);	/* the string, without its NUL; false if absent */
 #define RMQ_PEM_BEGIN "-----BEGIN"	/* text that contains this may be a private key, and is never shown */
+#define RMQ_PEM_NEEDS_NAME "a certificate or key needs a file name, not the file's contents"
 #define RMQ_TEXT(bytes) (int)(bytes).len, (const char *)(bytes).data	/* for "%.*s" */
 int64_t	 rmq_now(void);				/* monotonic clock */
 

@@ -293,7 +293,7 @@ parse(struct rmq_uri *u, const char *text, struct rmq_error *e)
 	struct span rest;
 
 	if (strstr(text, RMQ_PEM_BEGIN " ") != NULL)
-		return wrong(e, "a certificate or key needs a file name, not the file's contents");
+		return wrong(e, RMQ_PEM_NEEDS_NAME);
 	if (strnlen(text, TEXT_MAX + 1) > TEXT_MAX)
 		return wrong(e, "the URL is longer than 8192 bytes");
 	if (has_control_or_blank(text))

@@ -50,12 +50,6 @@ set_text(struct rmq_uri *u, const struct parameter *p, char **value)
 }
 
 static bool
-set_file(struct rmq_uri *u, const struct parameter *p, char **value)
-{
-	return strstr(*value, RMQ_PEM_BEGIN) == NULL && set_text(u, p, value);
-}
-
-static bool
 set_server_name(struct rmq_uri *u, const struct parameter *p, char **value)
 {
 	if (strcmp(*value, "disable") == 0)
@@ -91,7 +85,6 @@ set_nothing(struct rmq_uri *u, const struct parameter *p, char **value)
 }
 
 #define FIELD(name)	#name, .field = offsetof(struct rmq_uri, name)
-#define FILE_NAME	"a file name, but the file's contents"
 
 static const struct parameter parameters[] = {
 	{ FIELD(heartbeat), .set = set_number, .max = UINT16_MAX,
@@ -105,9 +98,9 @@ static const struct parameter parameters[] = {
 	{ "auth_mechanism", .set = set_mechanism, .how_often = REPEATABLE,
 	    .wanted = "plain, amqplain or external" },
 	{ FIELD(connection_name), .set = set_text },
-	{ FIELD(cacertfile), .set = set_file, .where = TLS_ONLY, .wanted = FILE_NAME },
-	{ FIELD(certfile), .set = set_file, .where = TLS_ONLY, .wanted = FILE_NAME },
-	{ FIELD(keyfile), .set = set_file, .where = TLS_ONLY, .wanted = FILE_NAME },
+	{ FIELD(cacertfile), .set = set_text, .where = TLS_ONLY },
+	{ FIELD(certfile), .set = set_text, .where = TLS_ONLY },
+	{ FIELD(keyfile), .set = set_text, .where = TLS_ONLY },
 	{ "password", .field = offsetof(struct rmq_uri, key_password), .set = set_text, .where = TLS_ONLY },
 	{ FIELD(verify), .set = set_verify, .where = TLS_ONLY,
 	    .wanted = "verify_peer or verify_none" },

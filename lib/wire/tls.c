@@ -172,6 +172,18 @@ new_context(struct tls *t, struct rmq_error *e)
 	return true;
 }
 
+/* The errors below repeat a file's name, which must not be a private key. */
+static bool
+check_file_names(const struct tls_options *o, struct rmq_error *e)
+{
+	const char *names[] = { o->cacertfile, o->certfile, o->keyfile };
+
+	for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+		if (names[i] != NULL && strstr(names[i], RMQ_PEM_BEGIN) != NULL)
+			return rmq_fail(e, RMQ_CONFIG, 0, RMQ_PEM_NEEDS_NAME);
+	return true;
+}
+
 static bool
 load_trust(struct tls *t, const struct tls_options *o, struct rmq_error *e)
 {
@@ -305,7 +317,8 @@ tls_new(const struct tls_options *o, int fd, const char *host, struct rmq_error 
 		return NULL;
 	}
 	ERR_clear_error();
-	if (new_context(t, e) && load_trust(t, o, e) && load_identity(t, o, e) && new_session(t, o, fd, host, e))
+	if (check_file_names(o, e) && new_context(t, e) && load_trust(t, o, e) && load_identity(t, o, e) &&
+	    new_session(t, o, fd, host, e))
 		return t;
 	tls_free(t);
 	return NULL;

@@ -107,7 +107,9 @@ ready_is() { # COUNT ARG...
 	[[ $output == *"; pass the server's CA with --tls-ca, in one file with the broker's if they differ" ]]
 	SSL_CERT_FILE=$tls/ca.pem queue list
 	SSL_CERT_FILE=$(<"$tls/ca.pem") run -78 queue list
-	[[ $output == *": SSL_CERT_FILE and SSL_CERT_DIR need a file name, not the file's contents" ]]
+	[[ $output == *": a certificate or key needs a file name, not the file's contents" ]]
+	run -78 queue list --tls-ca "$tls/ca.pem" --tls-cert "$tls/client.pem" --tls-key "$(<"$tls/client.key")"
+	[[ $output == *'needs a file name'* && $output != *BEGIN* ]]
 	mkdir trusted
 	cp "$tls/ca.pem" trusted
 	openssl rehash trusted

@@ -220,7 +220,7 @@ configure() { # LINE...
 	[ "$(<listener.out)" = a:hello ]
 	[ ! -s listener.err ]
 	run -78 receive-logs-topic --read-only --until-empty -e "$x" 'a.*'
-	[ "$output" = "receive-logs-topic: '$x' is a direct exchange, not a topic one" ]
+	[ "$output" = "receive-logs-topic: '$x' is a direct exchange, not a topic one; add --type=direct" ]
 }
 
 @test "behind an alias, what does not connect works as without the option" {
@@ -257,8 +257,8 @@ configure() { # LINE...
 	[ "$output" = --read-only ]
 	run -0 on_terminal "worker -q $q -c 1 echo --read-only"
 	[[ $output == *"warning: '--read-only' is given to the command"* ]]
-	run -64 send -q --read-only new
-	[[ $output == *'-q: needs an argument before --read-only; is a variable empty?'* ]]
+	send -q "$q" --message-id --read-only new
+	receive -q "$q" --until-empty -F '%i\n' | grep -x -e --read-only
 }
 
 @test "without the configure permission, a receiver says that a mistyped queue may be missing" {

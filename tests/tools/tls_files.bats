@@ -78,14 +78,14 @@ converts() { # FORMAT COMMAND OPTION... FILE
 	local key option parameter needed="needs a file name, not the file's contents"
 	key=$(<client.key)
 	for option in tls-ca tls-cert tls-key cacert cert key; do
-		run -64 try "--$option" "$key"
-		[[ $output == "send: --"+([a-z-])": $needed (see send --help)" ]]
+		run -78 try "--$option" "$key"
+		[[ $output == *"$needed" && $output != *BEGIN* ]]
 	done
-	run -64 send --tls-key="Bag Attributes $key" x
-	[ "$output" = "send: --tls-key: $needed (see send --help)" ]
+	run -78 try --tls-cert client.pem --tls-key="Bag Attributes $key"
+	[[ $output == "send: cannot connect to "+([^ ])": a certificate or key $needed" ]]
 	for parameter in cacertfile certfile keyfile; do
-		run -64 send -u "amqps://127.0.0.1:1?$parameter=$(jq -sRr @uri client.key)" x
-		[[ $output == *"--url: parameter $parameter is not a file name, but the file's contents" ]]
+		run -78 send -u "amqps://${AMQP_URL##*@}?$parameter=$(jq -sRr @uri client.key)" x
+		[[ $output == *"$needed" && $output != *BEGIN* ]]
 	done
 	AMQP_URL="amqps://127.0.0.1:1?keyfile=$key" run -78 send x
 	[ "$output" = "send: cannot use the URL of AMQP_URL: a certificate or key needs a file name, not the file's contents" ]
@@ -95,7 +95,7 @@ converts() { # FORMAT COMMAND OPTION... FILE
 	mkdir rmq-tools
 	(umask 077 && printf '[a]\ntls-key = %s\n' "$key" >rmq-tools/config)
 	XDG_CONFIG_HOME=$PWD run -78 send --context a x
-	[ "$output" = "send: cannot use line 2 of $PWD/rmq-tools/config: --tls-key: $needed" ]
+	[[ $output == "send: cannot use line 3 of $PWD/rmq-tools/config: "* && $output != *"$(sed -n 2p client.key | cut -c -20)"* ]]
 
 	# shellcheck disable=SC2016 # for the terminal's shell
 	run on_terminal 'send --port 1 --connect-timeout 1ms x --tls-key "$(cat client.key)" --cert="$(cat client.pem)"'

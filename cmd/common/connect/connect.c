@@ -30,7 +30,7 @@
 enum { SECOND = 1000, DEFAULT_WAIT = 60 * SECOND };
 
 static opt_set add_url, name_context, refuse_password, set_management_url, set_password_from, set_retry_time;
-static opt_set set_abbreviated_password_file, set_tls_file;
+static opt_set set_abbreviated_password_file;
 
 static struct opt_list	 given;			/* URLs, copies: what stood in argv is hidden */
 static const char	*context, *management_url;
@@ -77,15 +77,15 @@ const struct opt opt_connect[] = {
 	    .value = PASSWORD_OF_TERMINAL },
 	{ 0, "sasl", "HOW", opt_choice, &overrides.sasl, "log in with a password or a client certificate",
 	    .choices = sasl_words },
-	{ 0, "tls-ca", "FILE", set_tls_file, &overrides.tls_ca, "CA certificates to trust instead of the system's",
+	{ 0, "tls-ca", "FILE", opt_string, &overrides.tls_ca, "CA certificates to trust instead of the system's",
 	    .override = OPT_SILENT },
-	{ 0, "tls-cert", "FILE", set_tls_file, &overrides.tls_cert, "client certificate", .override = OPT_SILENT },
-	{ 0, "tls-key", "FILE", set_tls_file, &overrides.tls_key, "private key of the client certificate",
+	{ 0, "tls-cert", "FILE", opt_string, &overrides.tls_cert, "client certificate", .override = OPT_SILENT },
+	{ 0, "tls-key", "FILE", opt_string, &overrides.tls_key, "private key of the client certificate",
 	    .override = OPT_SILENT },
-	{ 0, "cacert|cafile|tls-ca-file", "FILE", set_tls_file, &overrides.tls_ca, .ours = "--tls-ca",
+	{ 0, "cacert|cafile|tls-ca-file", "FILE", opt_string, &overrides.tls_ca, .ours = "--tls-ca",
 	    .override = OPT_SILENT },
-	{ 0, "cert", "FILE", set_tls_file, &overrides.tls_cert, .ours = "--tls-cert", .override = OPT_SILENT },
-	{ 0, "key", "FILE", set_tls_file, &overrides.tls_key, .ours = "--tls-key", .override = OPT_SILENT },
+	{ 0, "cert", "FILE", opt_string, &overrides.tls_cert, .ours = "--tls-cert", .override = OPT_SILENT },
+	{ 0, "key", "FILE", opt_string, &overrides.tls_key, .ours = "--tls-key", .override = OPT_SILENT },
 	{ 'k', "insecure", NULL, opt_flag, &overrides.insecure, "do not verify the broker's certificate" },
 	{ 0, "heartbeat", "SECS", opt_seconds, &overrides.heartbeat, "heartbeat interval (default: 30)",
 	    .min = SECOND, .max = INT64_C(65535) * SECOND },
@@ -177,12 +177,6 @@ static const char *
 set_abbreviated_password_file(const struct opt *o, char *arg)
 {
 	return !in_file && access(arg, F_OK) == 0 ? set_password_from(o, arg) : refuse_password(o, arg);
-}
-
-static const char *
-set_tls_file(const struct opt *o, char *arg)
-{
-	return strstr(arg, RMQ_PEM_BEGIN) != NULL ? "needs a file name, not the file's contents" : opt_string(o, arg);
 }
 
 /* Zero must stay what it says, though zero asks the session for its default. */

@@ -230,8 +230,8 @@ describe(CURLcode code, const char *details)
 		return "nothing listens there (enable the plugin rabbitmq_management, or use --management-url)";
 	if (code == CURLE_UNSUPPORTED_PROTOCOL && *proxy_variable == '\0')
 		return "the reply is not HTTP (is that the AMQP port, or one for https?)";
-	if (strstr(details, RMQ_PEM_BEGIN) != NULL)	/* libcurl repeats the variables; options have been checked */
-		return "SSL_CERT_FILE and SSL_CERT_DIR need a file name, not the file's contents";
+	if (strstr(details, RMQ_PEM_BEGIN) != NULL)	/* libcurl repeats what it took for a file name */
+		return RMQ_PEM_NEEDS_NAME;
 	return *details != '\0' ? details : curl.strerror(code);
 }
 

@@ -175,13 +175,15 @@ void
 tap_check_read_only(const struct tap *t, const struct rmq_config *config)
 {
 	struct rmq_exchange_facts facts = exchange_type_facts(config, t->exchange);
-	const char *diversion = diversion_describe(t->exchange, facts);
+	const char *diversion = diversion_describe(t->exchange, facts), *advice;
 
 	if (diversion != NULL)
 		read_only_refuse(diversion);
-	if (has_other_type(t, facts.type))
-		tool_fail(EX_CONFIG, "'%s' is a %s exchange, not a %s one", t->exchange, facts.type,
-		    tap_types[t->kind]);
+	if (!has_other_type(t, facts.type))
+		return;
+	advice = t->kind != TAP_HEADERS ? type_advice(facts.type) : NULL;
+	tool_fail(EX_CONFIG, "'%s' is a %s exchange, not a %s one%s%s", t->exchange, facts.type, tap_types[t->kind],
+	    advice != NULL ? "; " : "", advice != NULL ? advice : "");
 }
 
 static void

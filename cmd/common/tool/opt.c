@@ -7,8 +7,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include <rmq_data.h>
-
 #include "tool/abbreviation.h"
 #include "tool/opt.h"
 #include "tool/opt_override.h"
@@ -192,7 +190,7 @@ redirect(struct parser *p, const struct opt *o, const char *name, size_t len)
 static bool
 is_safety_option(const struct parser *p, const char *value)
 {
-	static const char *const words[] = { "--peek", "--dry-run", "--if-empty", "--if-unused", "--read-only", NULL };
+	static const char *const words[] = { "--peek", "--dry-run", "--if-empty", "--if-unused", NULL };
 	const struct opt *safety = NULL;
 
 	for (const char *const *word = words; *word != NULL; word++)
@@ -251,8 +249,6 @@ apply(struct parser *p, const struct opt *o, bool spelled, char *value)
 		return 0;
 	}
 	p->error->no_memory = strcmp(wrong, opt_no_memory) == 0;
-	if (strstr(shown, RMQ_PEM_BEGIN) != NULL)
-		return complain(p, "%s: %s", spelled ? label(o) : letter, wrong);
 	return complain(p, "%s%s%.*s%s: %s", spelled ? label(o) : letter, value == NULL ? "" : spelled ? "=" : " ",
 	    SHOWN, shown, strlen(shown) > SHOWN ? "..." : "", wrong);
 }
