@@ -95,7 +95,7 @@ checks_routes() { queue info -J "$1" | grep -q '"checked":[^]]*"dead-letter rout
 	says old "Messages are waiting in queue 'old.delay.1h' (2), which no worker serves. Start a worker with that delay, or return them now."
 	run -0 queue info --url "$AMQP_URL" old
 	[[ $output == *'or return them now, with the same connection options.'$'\n'*' rmq move old.delay.1h old'* ]]
-	[[ $output == *'old.delay.1h: ready 2; to count its errors, run, with the same connection options:'$'\n'* ]]
+	[[ $output == *'old.delay.1h: ready 2; count its errors, with the same connection options:'$'\n'* ]]
 	run -0 queue info --url "$AMQP_URL" -J old
 	[[ $output == *'or return them now."'* && $output != *'connection options'* ]]
 	run -0 sh -c "$(suggested move old)"

@@ -285,7 +285,7 @@ print_related(const json_t *queues)
 	size_t len = strlen(template);
 
 	if (*options != '\0')
-		snprintf(template + len, sizeof template - len, "[{?command}; to count its errors, run%s:]", options);
+		snprintf(template + len, sizeof template - len, "[{?command}; count its errors%s:]", options);
 	print_items("retry, dead", template, queues, MAX_ITEMS, print_command);
 }
 
