@@ -28,8 +28,8 @@
  * Browsing.  A subscription triggers auto-delete when it ends, and gets nothing behind a single active consumer.
  * basic.get has neither problem, but suits classic queues only: a quorum queue syncs its log for each one and requeues
  * the messages in random order, and a stream closes the connection.  Neither of these types can be auto-delete.
- * A browsing consumer holds its messages on purpose, so it asks a quorum queue for no consumer timeout, which would
- * drop those that are at the delivery limit.
+ * A browsing consumer holds its messages on purpose, so it turns a quorum queue's consumer timeout off.  That timeout
+ * would drop the messages that are at the delivery limit.
  */
 #ifndef RMQ_CONSUMER_H
 #define RMQ_CONSUMER_H

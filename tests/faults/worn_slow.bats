@@ -147,6 +147,16 @@ has_all() { # ROW QUEUE...
 	[ "$(grep -c "$warning" worker.err)" -eq 1 ]
 }
 
+@test "a worker whose job hangs warns at the latest when it is told to stop" {
+	fill_to_limit "$q" 3
+	be_impatient 1000 200
+	start_worker --delivery-limit 2
+	await_timeouts 1
+	kill -TERM "$worker_pid"
+	strictly await_log "$warning" worker.err 8
+	if grep -q 'subscription was cancelled' worker.err; then grep -F 'them (unless the queue was deleted);' worker.err; fi
+}
+
 @test "a timeout that takes back fresh messages causes no such warning" {
 	fill "$q" 3 --queue-type quorum
 	be_impatient 1000 200

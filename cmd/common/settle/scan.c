@@ -33,7 +33,9 @@ scan_free(struct scan *s)
 bool
 scan_event(struct scan *s, const struct rmq_event *e)
 {
-	unsettled_event(s->unsettled, e, scan_stopping(s));
+	unsettled_event(s->unsettled, e);
+	if (scan_stopping(s))
+		unsettled_stopping(s->unsettled);
 	if (browse_event(s->browse, e, scan_stopping(s)))
 		return true;
 	if (e->type == RMQ_LOST)

@@ -24,11 +24,12 @@ timeout_suspect(struct timeout *t, const char *queue, bool at_limit)
 }
 
 static void
-confirm(struct timeout *t)
+report(struct timeout *t, bool queue_exists)
 {
 	if (!t->warned)
 		tool_warn("warning: the broker took back messages near the delivery limit of queue '%s', and may have "
-		    "dropped or dead-lettered them; to prevent that, " TIMEOUT_REMEDY, t->suspicion.queue);
+		    "dropped or dead-lettered them%s; to prevent that, " TIMEOUT_REMEDY, t->suspicion.queue,
+		    queue_exists ? "" : " (unless the queue was deleted)");
 	t->warned = true;
 	t->dropped |= t->suspicion.at_limit;
 	t->suspicion = (struct timeout_suspicion){ 0 };
@@ -48,12 +49,19 @@ shows_subscription(const struct rmq *mq, const struct rmq_event *e)
 }
 
 void
-timeout_event(struct timeout *t, const struct rmq *mq, const struct rmq_event *e, bool stopping)
+timeout_event(struct timeout *t, const struct rmq *mq, const struct rmq_event *e)
 {
 	if (t->suspicion.queue == NULL)
 		return;
 	if (shows_deletion(e))
 		t->suspicion = (struct timeout_suspicion){ 0 };
-	else if (is_certain(e) || shows_subscription(mq, e) || stopping)
-		confirm(t);
+	else if (is_certain(e) || shows_subscription(mq, e))
+		report(t, true);
+}
+
+void
+timeout_stopping(struct timeout *t, const struct rmq *mq)
+{
+	if (t->suspicion.queue != NULL && !rmq_failed(mq))
+		report(t, false);
 }

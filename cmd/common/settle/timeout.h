@@ -4,7 +4,7 @@
  *
  * RabbitMQ 4.3 announces a timeout by cancelling the consumer, as every version does if the queue is deleted.  After a
  * cancel, the warning therefore waits until the session has subscribed again.  A run that is stopping never does, so it
- * warns at once.
+ * warns at once, and names both causes.
  */
 #ifndef SETTLE_TIMEOUT_H
 #define SETTLE_TIMEOUT_H
@@ -18,7 +18,7 @@ struct timeout {
 		bool		 at_limit;	/* see timeout_suspect() */
 	} suspicion;
 	bool	 warned;
-	bool	 dropped;	/* a message that was `at_limit' has been taken back from a queue that still exists */
+	bool	 dropped;	/* a message that was `at_limit' has been taken back, and its queue may still exist */
 };
 
 bool	timeout_may_cause(const struct rmq_event *e);	/* true for an RMQ_LOST that may be due to a timeout */
@@ -27,7 +27,8 @@ bool	timeout_may_cause(const struct rmq_event *e);	/* true for an RMQ_LOST that 
  * the limit that the user has stated, and has no copy elsewhere.
  */
 void	timeout_suspect(struct timeout *t, const char *queue, bool at_limit);
-void	timeout_event(struct timeout *t, const struct rmq *mq, const struct rmq_event *e, bool stopping);
+void	timeout_event(struct timeout *t, const struct rmq *mq, const struct rmq_event *e);
+void	timeout_stopping(struct timeout *t, const struct rmq *mq);	/* no subscription will follow */
 
 #define TIMEOUT_REMEDY "raise the consumer timeout (by default, the broker's consumer_timeout)"
 

@@ -497,11 +497,17 @@ suspect_worn(struct unsettled *u)
 }
 
 void
-unsettled_event(struct unsettled *u, const struct rmq_event *e, bool stopping)
+unsettled_event(struct unsettled *u, const struct rmq_event *e)
 {
 	if (timeout_may_cause(e))
 		suspect_worn(u);
-	timeout_event(&u->timeout, u->mq, e, stopping);
+	timeout_event(&u->timeout, u->mq, e);
+}
+
+void
+unsettled_stopping(struct unsettled *u)
+{
+	timeout_stopping(&u->timeout, u->mq);
 }
 
 /* The broker redelivers the originals after a lost connection, so unconfirmed copies must not be resent. */

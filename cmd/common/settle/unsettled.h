@@ -37,7 +37,10 @@ void	unsettled_exempt(struct unsettled *u, unsigned consumer);
 bool	unsettled_add(struct unsettled *u, const struct rmq_delivery *d, const char *queue);
 /* True if a requeue might drop the message at its delivery limit, so that it must be republished instead. */
 bool	unsettled_needs_copy(const struct unsettled *u, uint64_t tag);
-/* Says that the caller has sent a copy elsewhere, and itself reports a failure, so that a timeout is no error. */
+/*
+ * Says that the caller has sent a copy of the message elsewhere.  A timeout then does not set `dropped' for it: either
+ * the copy is confirmed and nothing is lost, or the caller fails for the lack of that confirm.
+ */
 void	unsettled_moving(struct unsettled *u, uint64_t tag);
 
 /* These return false if the tag's channel is gone. */
@@ -81,7 +84,8 @@ void	unsettled_requeue_all(struct unsettled *u);
 void	unsettled_abort(struct unsettled *u, const char *why);
 void	unsettled_close(struct unsettled *u);	/* closes the connection for copies; await unsettled_idle() first */
 /* Call for each event of the session, and before unsettled_lost(); see timeout.h.  Deliveries may be left out. */
-void	unsettled_event(struct unsettled *u, const struct rmq_event *e, bool stopping);
+void	unsettled_event(struct unsettled *u, const struct rmq_event *e);
+void	unsettled_stopping(struct unsettled *u);	/* call after that if the run will not subscribe again */
 void	unsettled_lost(struct unsettled *u);		/* call on RMQ_LOST, to forget all deliveries */
 
 void	unsettled_run(struct unsettled *u, int64_t now);
