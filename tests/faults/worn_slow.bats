@@ -23,6 +23,8 @@ teardown() {
 	be_patient
 }
 
+extend_name() { q+=$1; } # SUFFIX
+
 # Each quorum queue gets the dead letters 1 to 20, which have died of the default delivery limit in $q.origin. The
 # first ten have the header k=go.
 fill_with_dead_letters() { # QUEUE...
@@ -108,7 +110,7 @@ has_all() { # ROW QUEUE...
 }
 
 @test "scans keep an auto-delete queue whose long name hides its type" {
-	q=$q.$(printf %0$((199 - ${#q}))d 0)
+	extend_name ".$(printf %0$((199 - ${#q}))d 0)"
 	fill "$q" 3 --queue-type classic --auto-delete
 	queue declare target
 	[ "$(receive -q "$q" --peek | xargs)" = '1 2 3' ]
@@ -166,7 +168,7 @@ has_all() { # ROW QUEUE...
 }
 
 @test "no such warning is due for a queue without a limit, or for the dead jobs of a worker" {
-	q=$q.dead
+	extend_name .dead
 	queue declare --queue-type quorum --delivery-limit 100 "$q"
 	for limit in --delivery-limit=-1 ''; do
 		rm -f go started
@@ -210,7 +212,7 @@ has_all() { # ROW QUEUE...
 }
 
 # On RabbitMQ 4.3, only a scan by basic.get has a timeout. It is used if a long name hides the queue's type.
-name_for_timeout() { limits_classic || q=$q.$(printf %0150d 0); }
+name_for_timeout() { limits_classic || extend_name ".$(printf %0150d 0)"; }
 
 @test "a move ends with 75 if a timeout met the stated limit, and loses nothing after its remedy" {
 	name_for_timeout
