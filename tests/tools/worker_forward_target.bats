@@ -301,3 +301,24 @@ limit_messages() { # BYTES
 	[[ $output == *"3 different messages failed in a row: stopping (--halt-after)"* ]]
 	[ "$(depth "$queue")" -gt 0 ]
 }
+
+# bats test_tags=harm
+@test "--halt-after counts in the order in which jobs ended, even if their outputs are refused later" {
+	need_control ctl
+	limit=$("$broker" ctl eval 'application:get_env(rabbit, max_message_size, 0).')
+	limit_messages 1000
+	spawn_proxy --delay 0.1
+	job=(-I {} -- sh -c 'case $1 in big) printf %02000d 0 ;; small) echo 1 ;; fail) exit 1 ;; esac' sh {})
+	statuses=()
+	for jobs in 'big big small big big' 'big big empty big big' 'big small fail fail' \
+		'fail big fail small' 'big big big empty'; do
+		queue=halt_${jobs// /_}
+		# shellcheck disable=SC2086 # one job for each word
+		put $jobs
+		run stage -u "$through$vhost" --until-done --attempts 1 --halt-after 3 -p 20 "${job[@]}"
+		statuses+=("$status")
+	done
+	limit_messages "$limit"
+	echo "${statuses[*]}"
+	[ "${statuses[*]}" = '1 1 1 75 75' ]
+}

@@ -39,7 +39,11 @@ struct breaker {
 	uint64_t	 names[POLICY_HALT_MAX];
 	unsigned	 count;
 	unsigned	 uncounted;	/* failures since a new message was last added to `names' */
-	unsigned	 since_ack;	/* with --halt-after: failed jobs since a successful one was acknowledged */
+	uint64_t	 successes;	/* how many jobs have succeeded */
+	struct {
+		uint64_t success;	/* the number of the last one given to breaker_revoke_success() */
+		unsigned failures;	/* jobs that failed in a row up to that one */
+	}		 revoked;
 	bool		 open;
 	int64_t		 changed_at;	/* when the breaker last opened or closed */
 	int64_t		 succeeded_at;	/* when a job last succeeded; 0: never */
@@ -55,13 +59,13 @@ void	breaker_recall(const struct breaker *b, struct task *t, int64_t failed_at, 
 enum breaker_event breaker_failed(struct breaker *b, const struct task *t, bool later, int64_t now);
 /* Call after breaker_failed().  True if an outage is blamed, so the task runs again without using an attempt. */
 bool	breaker_excuses(const struct breaker *b, struct task *t, bool later);
-bool	breaker_succeeded(struct breaker *b, int64_t now);	/* returns true if this success closes the breaker */
-void	breaker_acknowledged(struct breaker *b);	/* call when the message of a successful job is acknowledged */
+/* Call before the task moves to TASK_FORWARDING.  Returns true if this success closes the breaker. */
+bool	breaker_succeeded(struct breaker *b, const struct schedule *s, struct task *t, int64_t now);
 /*
- * A job that forwards ends a run of failures when it exits, but its output may still be refused.  So --halt-after also
- * counts from the last ack.  Ask this after breaker_failed(), unless an earlier job's output awaits its confirm.
+ * A job that forwards ends a run of failures when it exits, but its output may be refused after later jobs have ended.
+ * Call this then, before breaker_failed(), so that --halt-after counts the failures before and after it as one run.
  */
-bool	breaker_halts_since_ack(const struct breaker *b);
+void	breaker_revoke_success(struct breaker *b, const struct task *t);
 bool	breaker_suspects_outage(const struct breaker *b);	/* true if the breaker is open, or may open soon */
 
 /* While the breaker is open, these say whether a job may start, and which task is next (NULL: none is ready). */

@@ -78,7 +78,7 @@ void	outcome_dispose(struct outcomes *o, struct task *t, enum task_fate fate);
 void	outcome_succeeded(struct outcomes *o, struct task *t);
 void	outcome_sync_once(struct outcomes *o);
 /* Ends a run of failures for the circuit breaker and --halt-after.  The ack does that, unless the job forwards. */
-void	outcome_note_success(struct outcomes *o);
+void	outcome_note_success(struct outcomes *o, struct task *t);
 /* Writes the attempt's line to --joblog, unless it has been written already. */
 void	outcome_log(struct outcomes *o, struct task *t, const char *outcome);
 /* Sets last_error to `how' and the last line of `output'. */
