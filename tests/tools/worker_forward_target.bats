@@ -302,23 +302,35 @@ limit_messages() { # BYTES
 	[ "$(depth "$queue")" -gt 0 ]
 }
 
+# Runs the jobs on a queue of their own, through the proxy, and appends the worker's status to $statuses.
+run_halting() { # JOBS OPTION...
+	queue=halt_${1// /_}
+	# shellcheck disable=SC2086 # one job for each word
+	put $1
+	run worker -u "$through$vhost" -q "$queue" --until-done -W 60 --attempts 1 --halt-after 3 -p 20 "${@:2}" \
+		-I {} -- sh -c 'case $1 in
+			small) echo 1 ;;
+			big) printf %02000d 0 ;;
+			lines) printf "1\n2\n3\n%02000d\n" 0 ;;
+			huge) truncate -s 129M /dev/stdout ;;
+			fail) exit 1 ;;
+		esac' sh {}
+	statuses+=("$status")
+}
+
 # bats test_tags=harm
-@test "--halt-after counts in the order in which jobs ended, even if their outputs are refused later" {
+@test "--halt-after counts in the order in which jobs ended, whenever their outputs are refused" {
 	need_control ctl
 	limit=$("$broker" ctl eval 'application:get_env(rabbit, max_message_size, 0).')
 	limit_messages 1000
 	spawn_proxy --delay 0.1
-	job=(-I {} -- sh -c 'case $1 in big) printf %02000d 0 ;; small) echo 1 ;; fail) exit 1 ;; esac' sh {})
 	statuses=()
 	for jobs in 'big big small big big' 'big big empty big big' 'big small fail fail' \
-		'fail big fail small' 'big big big empty'; do
-		queue=halt_${jobs// /_}
-		# shellcheck disable=SC2086 # one job for each word
-		put $jobs
-		run stage -u "$through$vhost" --until-done --attempts 1 --halt-after 3 -p 20 "${job[@]}"
-		statuses+=("$status")
+		'fail big fail small' 'big big big empty' 'big huge big'; do
+		run_halting "$jobs" --forward "$next"
 	done
+	run_halting 'lines big big' --forward-lines "$next" --order-by message-id
 	limit_messages "$limit"
 	echo "${statuses[*]}"
-	[ "${statuses[*]}" = '1 1 1 75 75' ]
+	[ "${statuses[*]}" = '1 1 1 75 75 75 75' ]
 }
