@@ -338,8 +338,17 @@ holds() { # N QUEUE...
 	[ "$sum" -ge "$1" ]
 }
 
-# Has the broker got the acknowledgement for every message of a queue?
-is_settled() { "$broker" ctl list_queues -p "$VHOST" name messages | grep -qx "$1.0"; } # QUEUE
+# Has the broker got the acknowledgement for every message of a queue? For a quorum queue, list_queues would give a
+# sample that can be five seconds old, so this asks the queue's state machine.
+is_settled() { # QUEUE
+	"$broker" ctl eval "{ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<\"$VHOST\">>, queue, <<\"$1\">>)),
+		case amqqueue:get_type(Q) of
+		rabbit_quorum_queue ->
+			{ok, {_, Count}, _} = ra:local_query(amqqueue:get_pid(Q), fun rabbit_fifo:query_messages_total/1),
+			Count;
+		_ -> proplists:get_value(messages, rabbit_amqqueue:info(Q, [messages]))
+		end." | grep -qx 0
+}
 
 # Print arbitrary bytes, the same for the same seed and variant.
 random_bytes() { # COUNT [VARIANT]

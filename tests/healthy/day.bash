@@ -77,7 +77,7 @@ count_consumers_between() { # FIRST LAST
 
 all_have_run() { [ "$(sort -u runs | wc -l)" -ge "$(wc -l <sent)" ] && [ "$(grep -c fails-once runs)" -ne 1 ]; }
 
-# The counts of a quorum queue lag, so they alone prove nothing. judge.py reports the jobs that never ran.
+# An empty queue alone proves nothing, as a job may wait in a retry queue. judge.py reports those that never ran.
 await_idle() {
 	await 90 all_have_run || true
 	await 60 is_settled "$queue"
