@@ -39,8 +39,7 @@ struct breaker {
 	uint64_t	 names[POLICY_HALT_MAX];
 	unsigned	 count;
 	unsigned	 uncounted;	/* failures since a new message was last added to `names' */
-	uint64_t	 successes;	/* how many jobs have succeeded */
-	struct failure_run run;		/* the latest one, for --halt-after */
+	struct failure_run run;		/* the latest run of failures, for --halt-after */
 	bool		 open;
 	int64_t		 changed_at;	/* when the breaker last opened or closed */
 	int64_t		 succeeded_at;	/* when a job last succeeded; 0: never */
