@@ -94,11 +94,19 @@ rmq_table_replay_keys(struct rmq_table *t, struct rmq_bytes queue, bool as_bcc)
 	return !as_bcc || bcc.value.array.num_entries == 0 || table_put(t, rmq_bytes("BCC"), &bcc);
 }
 
+/* The table that has the x-origin-routing-key with which the message died.  Archives before 0.23.0 lack it. */
+static const amqp_table_t *
+route_at_death(const struct rmq_table *t)
+{
+	return table_find(history(t), rmq_bytes("x-origin-routing-key")) != NULL ? history(t) : table_amqp(t);
+}
+
 /* A copy that went by name is reported with its original key.  x-death lists the keys of CC, but not those of BCC. */
 static bool
-tell(const amqp_table_t *headers, const amqp_table_t *death, struct rmq_bytes *exchange, struct rmq_bytes *routing_key,
+tell(const struct rmq_table *t, const amqp_table_t *death, struct rmq_bytes *exchange, struct rmq_bytes *routing_key,
     struct rmq_bytes *queue)
 {
+	const amqp_table_t *route;
 	const amqp_array_t *keys;
 
 	if (death == NULL || !table_string(death, "exchange", exchange) || !table_string(death, "queue", queue))
@@ -107,9 +115,10 @@ tell(const amqp_table_t *headers, const amqp_table_t *death, struct rmq_bytes *e
 	if (keys->num_entries == 0 || keys->entries[0].kind != AMQP_FIELD_KIND_UTF8)
 		return false;
 	*routing_key = bytes_from_amqp(keys->entries[0].value.bytes);
+	route = route_at_death(t);
 	if (rmq_bytes_equal(*routing_key, *queue) &&
-	    (is_origin_key(headers, keys, 1) || is_origin_key(headers, carried_keys(headers, *queue), 0)))
-		table_string(headers, "x-origin-routing-key", routing_key);
+	    (is_origin_key(route, keys, 1) || is_origin_key(route, carried_keys(table_amqp(t), *queue), 0)))
+		table_string(route, "x-origin-routing-key", routing_key);
 	return true;
 }
 
@@ -117,7 +126,7 @@ bool
 rmq_table_death(const struct rmq_table *t, struct rmq_bytes *exchange, struct rmq_bytes *routing_key,
     struct rmq_bytes *queue)
 {
-	return tell(table_amqp(t), first_death(history(t)), exchange, routing_key, queue);
+	return tell(t, first_death(history(t)), exchange, routing_key, queue);
 }
 
 bool
@@ -127,7 +136,7 @@ rmq_table_last_death(const struct rmq_table *t, struct rmq_bytes *exchange, stru
 	const amqp_array_t *deaths = get_array(history(t), "x-death");
 
 	return deaths->num_entries > 0 && deaths->entries[0].kind == AMQP_FIELD_KIND_TABLE &&
-	    tell(table_amqp(t), &deaths->entries[0].value.table, exchange, routing_key, queue);
+	    tell(t, &deaths->entries[0].value.table, exchange, routing_key, queue);
 }
 
 uint64_t
@@ -166,14 +175,15 @@ rmq_table_scrub(struct rmq_table *t)
 }
 
 bool
-rmq_table_archive_deaths(struct rmq_table *t)
+rmq_table_archive_deaths(struct rmq_table *t, const struct rmq_table *received)
 {
-	static const char *const names[] = { "x-death", "x-first-death-queue", "x-first-death-reason" };
+	static const char *const names[] = { "x-death", "x-first-death-queue", "x-first-death-reason",
+	    "x-origin-exchange", "x-origin-routing-key", "x-origin-queue" };
 	const size_t count = sizeof names / sizeof *names;
 	amqp_table_t archive = { 0 };
 
 	for (size_t i = 0; i < count; i++) {
-		const amqp_table_entry_t *entry = table_find(history(t), rmq_bytes(names[i]));
+		const amqp_table_entry_t *entry = table_find(history(received), rmq_bytes(names[i]));
 
 		if (entry == NULL)
 			continue;

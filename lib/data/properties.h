@@ -25,6 +25,7 @@ extern const struct property property_list[];
 /* Where its value is, of headers the table; NULL: it is absent. */
 const void *properties_field(const struct rmq_properties *, const struct property *);
 
+size_t	 properties_encoded_size(const struct rmq_properties *properties);
 /* How many bytes were written to out, -1: the message can never be sent (or not within room). */
 ssize_t	 properties_encode(const struct rmq_properties *, void *out, size_t room, struct rmq_error *);
 /* They point into the encoded bytes, and into the table: it is good for one message after another. */

@@ -176,12 +176,8 @@ new_context(struct tls *t, struct rmq_error *e)
 static bool
 check_file_names(const struct tls_options *o, struct rmq_error *e)
 {
-	const char *names[] = { o->cacertfile, o->certfile, o->keyfile };
-
-	for (size_t i = 0; i < sizeof names / sizeof *names; i++)
-		if (names[i] != NULL && strstr(names[i], RMQ_PEM_BEGIN) != NULL)
-			return rmq_fail(e, RMQ_CONFIG, 0, RMQ_PEM_NEEDS_NAME);
-	return true;
+	return rmq_tls_file_check(o->cacertfile, e) && rmq_tls_file_check(o->certfile, e) &&
+	    rmq_tls_file_check(o->keyfile, e);
 }
 
 static bool
@@ -332,6 +328,14 @@ is_untrusted(long verdict)
 	    verdict == X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT || verdict == X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE;
 }
 
+static const char *
+likely_cause(long verdict)
+{
+	if (verdict == X509_V_ERR_CERT_NOT_YET_VALID)
+		return RMQ_WRONG_CLOCK;
+	return is_untrusted(verdict) ? TLS_UNTRUSTED_CA : "";
+}
+
 /* What the peer complains of is called "tlsv13 alert certificate required" and the like. */
 static void
 fail_in_tls(struct tls *t, struct rmq_error *e)
@@ -341,7 +345,7 @@ fail_in_tls(struct tls *t, struct rmq_error *e)
 
 	if (SSL_get_verify_mode(t->ssl) != SSL_VERIFY_NONE && verdict != X509_V_OK)
 		rmq_fail(e, RMQ_PROTOCOL, 0, "cannot verify %s: %s%s", t->name, X509_verify_cert_error_string(verdict),
-		    is_untrusted(verdict) ? TLS_UNTRUSTED_CA : "");
+		    likely_cause(verdict));
 	else if (ERR_GET_REASON(ERR_peek_error()) == SSL_R_WRONG_VERSION_NUMBER && !SSL_is_init_finished(t->ssl))
 		rmq_fail(e, RMQ_PROTOCOL, 0, "the server does not speak TLS; check the port, or use an amqp:// URL");
 	else if (alert != NULL)

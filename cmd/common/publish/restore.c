@@ -31,6 +31,7 @@ restore(struct rmq_envelope *envelope, struct rmq_original *original, struct rmq
 		.origin = origin.routing_key.data != NULL ? &origin : NULL, .queue = name, .user = publisher,
 		.keep_deaths = true,
 	};
+	const struct rmq_table *received = envelope->properties.headers;
 	bool same_queue;
 
 	if (source.len == 0)
@@ -39,7 +40,7 @@ restore(struct rmq_envelope *envelope, struct rmq_original *original, struct rmq
 	same_queue = envelope->queue.len > 0 && (target_queue == NULL || strcmp(target_queue, name) == 0);
 	rmq_table_free(headers);
 	headers = republish_prepare(&envelope->properties, &how, why);
-	if (headers != NULL && !same_queue && !rmq_table_archive_deaths(headers))
+	if (headers != NULL && !same_queue && !rmq_table_archive_deaths(headers, received))
 		return rmq_fail(why, RMQ_SYSTEM, 0, "out of memory");
 	envelope->exchange = rmq_bytes("");
 	envelope->routing_key = target_queue != NULL ? rmq_bytes(target_queue) : source;

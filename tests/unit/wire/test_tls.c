@@ -42,7 +42,8 @@ static const struct {
 	{ { "x", "DNS:localhost", &stranger, 0, 0 }, "localhost", NULL, "unable to get local issuer certificate" },
 	{ { "x", "DNS:localhost", NULL, 0, 0 }, "localhost", NULL, "signed certificate" },
 	{ { "x", "DNS:localhost", &authority, -2L * DAY, -DAY }, "localhost", NULL, "certificate has expired" },
-	{ { "x", "DNS:localhost", &authority, DAY, 2L * DAY }, "localhost", NULL, "certificate is not yet valid" },
+	{ { "x", "DNS:localhost", &authority, DAY, 2L * DAY }, "localhost", NULL,
+	    "certificate is not yet valid; this machine's clock is probably wrong" },
 };
 
 static void
