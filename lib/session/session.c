@@ -142,6 +142,12 @@ rmq_failed(const struct rmq *mq)
 	return mq->state == SESSION_FAILED;
 }
 
+bool
+rmq_close_timed_out(const struct rmq *mq)
+{
+	return mq->close_timed_out;
+}
+
 const struct rmq_error *
 rmq_error(const struct rmq *mq)
 {

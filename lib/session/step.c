@@ -40,6 +40,13 @@ hit_channel_limit(const struct rmq *mq, const struct rmq_error *e)
 	return mq->state == SESSION_SETTING_UP && e->refusal.kind == RMQ_REFUSAL_LIMIT && e->code == AMQP_NOT_ALLOWED;
 }
 
+/* A passive declaration can find a queue that is not exclusive, whatever the request says. */
+static bool
+owns_exclusive_queue(const struct step *s)
+{
+	return s->request.exclusive && s->request.queue != NULL && s->attempt.done && !s->attempt.passive;
+}
+
 /*
  * What was deleted while in use is not created again, because its operator may be about to declare it with other
  * settings.  The exception is a queue that probably went with its virtual host.
@@ -52,6 +59,7 @@ step_reset(struct rmq *mq, struct step *s, const struct rmq_error *e)
 
 	h->cancelled &= !went_with_vhost(mq, s, e);
 	h->existed |= s->request.kind == STEP_QUEUE && s->attempt.done && !s->request.exclusive;
+	h->exclusive_lost |= mq->was_ready && owns_exclusive_queue(s);
 	h->looked |= s->request.kind == STEP_EXCHANGE && !s->attempt.look_first;
 	s->attempt.done = false;
 	if (hit_channel_limit(mq, e) && !h->cancelled && !h->locked)
@@ -93,9 +101,12 @@ step_set_cancelled(struct step *s, bool cancelled)
 static void
 report_creation(struct rmq *mq, const struct step *s)
 {
+	bool vanished = s->history.existed || s->history.exclusive_lost;
+
 	session_event(mq, (struct rmq_event){ .type = RMQ_MADE, .exchange = rmq_bytes(s->request.exchange),
 	    .text = rmq_bytes(s->request.kind == STEP_QUEUE ? s->request.queue : s->request.exchange),
-	    .vanished = s->history.existed, .rebound = s->history.existed && steps_have_binding(mq, &s->request) });
+	    .vanished = vanished, .rebound = vanished && steps_have_binding(mq, &s->request),
+	    .exclusive = s->history.exclusive_lost });
 }
 
 static void
@@ -120,9 +131,9 @@ step_accepted(struct rmq *mq, struct step *s)
 	s->attempt.done = true;
 	if (s->attempt.invalid[0] != '\0')
 		report_difference(mq, s, rmq_bytes(s->attempt.invalid));
-	if (s->history.was_missing && reports_creation(s))
+	if ((s->history.was_missing && reports_creation(s)) || s->history.exclusive_lost)
 		report_creation(mq, s);
-	s->history.was_missing = s->history.locked = s->history.look_refused = false;
+	s->history.was_missing = s->history.exclusive_lost = s->history.locked = s->history.look_refused = false;
 	return true;
 }
 
@@ -199,6 +210,8 @@ step_refused(struct rmq *mq, struct step *s, const struct refusal *r)
 	case STEP_DECLARE:
 		if (d.reason == STEP_DIFFERENT)
 			return match_limit(mq, s, r);
+		if (d.reason == STEP_OPTIONAL)
+			rmq_table_remove(s->history.arguments, s->request.optional);
 		s->attempt.passive = s->attempt.look_first = false;
 		s->history.was_missing = d.reason == STEP_MISSING;
 		break;

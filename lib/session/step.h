@@ -21,6 +21,7 @@ struct step_request {
 	enum rmq_declare declare;
 	const char	*queue, *exchange, *destination, *routing_key, *type;
 	const char	*accept;	/* the option that accepts a less durable queue */
+	const char	*optional;	/* an argument that is dropped if the declaration is denied */
 	rmq_type_advice	*type_advice;
 	bool		 durable, exclusive, auto_delete, internal, denied_will_do, no_stream, tell_made;
 };
@@ -46,6 +47,7 @@ struct step_history {
 	/*
 	 * The request's arguments, less an x-delivery-limit of -1 that a broker before RabbitMQ 4.0 would misread.  It
 	 * is not put back after that broker's upgrade, because the queue still exists without it.
+	 * The request's `optional' argument is removed after a denial.
 	 */
 	struct rmq_table *arguments;
 	char		*difference;		/* the text of RMQ_DIFFERS, which is reported only once */
@@ -55,6 +57,7 @@ struct step_history {
 	bool		 looked;		/* the exchange has had its look_first, or needs none */
 	bool		 was_missing;		/* a look found nothing, and the creation is not yet reported */
 	bool		 existed;		/* an earlier connection found or created the queue */
+	bool		 exclusive_lost;	/* it was exclusive to a lost connection, which is not yet reported */
 	bool		 cancelled;		/* the broker ended the queue's consumer, which is not back yet */
 	enum rmq_setup_problem problem;		/* the latest since the broker accepted the step */
 	bool		 deleted;		/* the caller has asked to delete the queue */

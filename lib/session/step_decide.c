@@ -29,7 +29,9 @@ denied(const struct step *s, const struct step_facts *facts)
 	if (s->attempt.passive) {
 		if (q->denied_will_do || facts->checked_by_use || (q->kind == STEP_EXCHANGE && facts->publishes))
 			return (struct step_decision){ STEP_SKIP, STEP_DENIED };
-	} else if (q->declare == RMQ_FIND_OR_MAKE && q->denied_will_do)
+	} else if (q->optional != NULL && rmq_table_has(s->history.arguments, q->optional))
+		return (struct step_decision){ STEP_DECLARE, STEP_OPTIONAL };
+	else if (q->declare == RMQ_FIND_OR_MAKE && q->denied_will_do)
 		return (struct step_decision){ STEP_SKIP, STEP_DENIED };
 	else if (q->declare == RMQ_MAKE_OR_FIND || (may_create_after_look(s) && !step_starts_passive(s)))
 		return (struct step_decision){ STEP_LOOK, STEP_DENIED };

@@ -174,9 +174,10 @@ connection_read_ahead(struct connection *c, bool on, size_t limit)
 }
 
 void
-connection_keep_input(struct connection *c, bool on)
+connection_keep_input(struct connection *c, bool on, bool end_is_final)
 {
 	c->keeps_input = on;
+	c->end_is_final = end_is_final;
 }
 
 static bool
@@ -298,8 +299,9 @@ read_more(struct connection *c)
 		c->bytes_read += (size_t)n;
 		c->in_filled = c->in_end == c->in_size;
 		c->unparsed = true;
-		c->hung_up = false;
-		c->last_received = rmq_now();
+		c->hung_up = c->hung_up && c->end_is_final;
+		if (!c->hung_up)
+			c->last_received = rmq_now();
 	}
 	return true;
 }

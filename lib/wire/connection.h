@@ -38,7 +38,7 @@ struct connection {
 	uint64_t		 bytes_read;
 	size_t			 max_ahead;	/* bytes; the buffer can be a quarter larger */
 	bool			 reads_ahead;	/* see connection_read_ahead() */
-	bool			 keeps_input;	/* see connection_keep_input() */
+	bool			 keeps_input, end_is_final;	/* see connection_keep_input() */
 	bool			 unparsed;	/* no connection_peek() has run out of input since the last read */
 	size_t			 left_at_end;	/* what was not taken yet when the other side had ended */
 	struct rmq_buffer	 out;		/* methods that wait to be written */
@@ -76,8 +76,11 @@ bool	connection_input(struct connection *, short revents);
 bool	connection_choked(const struct connection *);
 /* Raises that bound to `limit', but to at least 1 MiB and at most 64 MiB. */
 void	connection_read_ahead(struct connection *c, bool on, size_t limit);
-/* Delays the report of a closed or silent connection until its complete frames have been taken. */
-void	connection_keep_input(struct connection *c, bool on);
+/*
+ * Delays the report of a closed or silent connection until its complete frames have been taken.  Unless `end_is_final'
+ * is set, a silent one recovers if data arrives meanwhile.
+ */
+void	connection_keep_input(struct connection *c, bool on, bool end_is_final);
 bool	connection_has_more(const struct connection *);	/* to be read without waiting */
 bool	connection_gone(const struct connection *);	/* nothing will come before what is there is taken */
 /* 1: the frame `offset` bytes behind the next one; 0: it is not complete; -1: the connection went down */

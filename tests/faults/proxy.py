@@ -15,14 +15,14 @@ usage: proxy.py                 one connection, and no other one after it
        proxy.py --product NAME/VERSION  the broker reports these; an empty part is left out
        proxy.py --amqproxy SECS greets as AMQProxy, and sends heartbeats only after so long a silence of the client
        proxy.py --stall CLASS.METHOD[@N][:SECS]  of each connection: delays the client (2 s) when it says this for the
-                                first or about the N-th time
+                                first or about the N-th time, and prints "stalling" on standard error
        proxy.py --outage CLASS.METHOD[@N][:SECS]  once: cuts the connection at that point, and stalls new ones so long
        proxy.py --ignore TEXT   the broker ignores arguments with this in their name, as RabbitMQ 3.9 does a stream offset
        proxy.py --quorum refuse|ignore  as a cluster without a majority: the declaration of a quorum queue closes the
                                 connection with an internal error, or is never answered
        proxy.py --rate BYTES    a thin link: each connection carries so many bytes a second in each direction
        proxy.py --trace FILE    appends "subscribed" for each subscription, "rejected" for each basic.reject,
-                                "acked" for each basic.ack,
+                                "acked" for each basic.ack, "deleted" for each queue.delete,
                                 "returned N" for each delivery count or redelivered flag, which counts as 1, and
                                 "requeued again" when the client requeues a delivery whose count is above 0
 Prints its port.
@@ -39,7 +39,7 @@ import urllib.parse
 
 METHOD, HEADER, HEARTBEAT = 1, 2, 8
 CONNECTION_OPEN_OK, CHANNEL_CLOSE, CONSUME_OK, DELIVER = (10, 41), (20, 40), (60, 21), (60, 60)
-QUEUE_DECLARE_OK, ACK, REJECT, NACK = (50, 11), (60, 80), (60, 90), (60, 120)
+QUEUE_DECLARE_OK, QUEUE_DELETE, ACK, REJECT, NACK = (50, 11), (50, 40), (60, 80), (60, 90), (60, 120)
 
 
 class HalfOpen(Exception):
@@ -269,6 +269,8 @@ class Trace(Silence):
         method = kind == METHOD and struct.unpack_from(">HH", frame, 7)
         if method == CONSUME_OK:
             self.file.write("subscribed\n")
+        elif method == QUEUE_DELETE:
+            self.file.write("deleted\n")
         elif method == DELIVER:
             tag, redelivered = struct.unpack_from(">QB", frame, 12 + frame[11])  # after the consumer tag
             self.delivery = channel, tag
@@ -308,6 +310,7 @@ class Stall:
 
     def __call__(self, data):
         if self.is_due(data):
+            print("stalling", file=sys.stderr, flush=True)
             time.sleep(self.secs)
         return data
 

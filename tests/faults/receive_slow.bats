@@ -82,6 +82,27 @@ stop_reading() { # TYPE
 	[ "$(wc -l <slow.out)" -le 250 ]
 }
 
+# Deliveries time out a moment apart, so the broker's close for the later ones often crosses that of the reader.
+# bats test_tags=harm
+@test "slow readers survive a close of the broker that crosses their own" {
+	can_delay || skip 'earlier versions do not cancel a consumer that times out'
+	local i
+	be_impatient 1000 250
+	for i in {1..16}; do
+		queue declare --queue-type=quorum "crossing$i"
+		seq 100 | send -q "crossing$i" -l
+	done
+	for i in {1..16}; do
+		spawn "slow$i" bash -o pipefail -c \
+			'receive -q "$0" --until-empty | while read -r n; do echo "$n"; sleep 0.04; done' "crossing$i"
+	done
+	for i in {1..16}; do
+		expect_status 0 "slow$i" 120
+		grep -q 'subscribed again$' "slow$i.err"
+		sort -nu "slow$i.out" | cmp - <(seq 100)
+	done
+}
+
 @test "a full disk is 74, the file holds whole messages, and all the others are in the queue" {
 	need_mounts
 	local fill

@@ -55,6 +55,10 @@ static const struct row {
 	{ { STEP_QUEUE, RMQ_MAKE_OR_FIND, .denied_will_do = true }, { 0 }, { 0 }, &denied, { STEP_LOOK, STEP_DENIED } },
 	{ { STEP_QUEUE, RMQ_MAKE, .denied_will_do = true }, { 0 }, { 0 }, &denied,
 	    { STEP_FAIL, STEP_DENIED, RMQ_DENIED } },
+	{ { STEP_QUEUE, RMQ_MAKE, .optional = "x-expires" }, { 0 }, { 0 }, &denied,
+	    { STEP_DECLARE, STEP_OPTIONAL }, "x-expires" },
+	{ { STEP_QUEUE, RMQ_MAKE, .optional = "x-expires" }, { 0 }, { 0 }, &denied,
+	    { STEP_FAIL, STEP_DENIED, RMQ_DENIED }, "x-max-length" },
 	{ { STEP_BIND, RMQ_FIND_OR_MAKE }, { 0 }, { .checked_by_use = true }, &denied,
 	    { STEP_FAIL, STEP_DENIED, RMQ_DENIED } },
 	/* A missing queue or exchange. */
