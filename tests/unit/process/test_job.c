@@ -148,6 +148,83 @@ process_group_is_its_own(void **state)
 	assert_int_equal(WTERMSIG(status), SIGTERM);
 }
 
+/* Like the worker, it blocks SIGUSR1.  A long search of PATH widens the time between vfork() and exec. */
+static _Noreturn void
+start_jobs_for_ever(bool in_our_group)
+{
+	char *argv[] = { (char[]){ "true" }, NULL };
+	char path[2000] = "";
+	struct job_error why;
+	sigset_t set;
+	int status = 0;
+
+	setpgid(0, 0);
+	signal(SIGTSTP, SIG_DFL);
+	sigemptyset(&set);
+	sigaddset(&set, SIGUSR1);
+	sigprocmask(SIG_BLOCK, &set, NULL);
+	for (int i = 0; i < 100; i++)
+		strlcat(path, "/nonexistent:", sizeof path);
+	strlcat(path, "/usr/bin:/bin", sizeof path);
+	setenv("PATH", path, 1);
+	raise(SIGSTOP);
+	while (job_succeeded(status))
+		waitpid(job_start(&(struct job){ argv, environ, .output = -1, .errors = -1, .null_input = true,
+		    .in_our_group = in_our_group }, &why), &status, 0);
+	_exit(EXIT_FAILURE);
+}
+
+static bool
+stops_soon(pid_t pid)
+{
+	int status;
+
+	for (int ms = 0; ms < 30000; ms++) {
+		if (waitpid(pid, &status, WUNTRACED | WNOHANG) == pid)
+			return WIFSTOPPED(status);
+		usleep(1000);
+	}
+	return false;
+}
+
+/* Signals the group of a process that starts commands, which must stop each time, and none of them may fail. */
+static void
+check_group_signals(bool in_our_group)
+{
+	pid_t pid = fork();
+	bool stops;
+
+	assert_true(pid != -1);
+	if (pid == 0)
+		start_jobs_for_ever(in_our_group);
+	stops = stops_soon(pid);
+	for (unsigned i = 0; stops && i < 200; i++) {
+		kill(-pid, SIGCONT);
+		usleep(i * 10);
+		if (!in_our_group)
+			kill(-pid, SIGUSR1);
+		kill(-pid, SIGTSTP);
+		stops = stops_soon(pid);
+	}
+	kill(-pid, SIGKILL);
+	waitpid(pid, NULL, 0);
+	assert_true(stops);
+}
+
+static void
+signals_to_our_group_neither_stop_nor_kill_a_starting_job(void **state)
+{
+	(void)state;
+	check_group_signals(false);
+}
+
+static void
+a_starting_command_in_our_group_does_not_keep_us_from_stopping(void **state)
+{
+	(void)state;
+	check_group_signals(true);
+}
+
 static void
 each_end_is_told_once(void **state)
 {
@@ -258,6 +335,8 @@ main(void)
 		cmocka_unit_test(signals_are_default),
 		cmocka_unit_test(ignored_hangup_stays_ignored),
 		cmocka_unit_test(process_group_is_its_own),
+		cmocka_unit_test(signals_to_our_group_neither_stop_nor_kill_a_starting_job),
+		cmocka_unit_test(a_starting_command_in_our_group_does_not_keep_us_from_stopping),
 		cmocka_unit_test(each_end_is_told_once),
 		cmocka_unit_test(faults_are_told_apart),
 		cmocka_unit_test(exit_127_is_not_a_missing_command),
