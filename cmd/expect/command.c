@@ -4,13 +4,13 @@
 #include <sys/wait.h>
 
 #include <signal.h>
-#include <string.h>
 #include <unistd.h>
 
 #include "connect/export.h"
 #include "expect/command.h"
 #include "loop/loop.h"
 #include "tool/tool.h"
+#include "tool/ulimit.h"
 
 enum { TERM_MS = 5000 };	/* to end when it is asked to */
 
@@ -48,7 +48,8 @@ command_launch(struct command *c, const struct job *job, struct result *result)
 	if (pid > 0)
 		c->pid = pid;
 	else
-		result_fail(result, status_of_fault(why.fault), "cannot run %s: %s", job->argv[0], strerror(why.code));
+		result_fail(result, status_of_fault(why.fault), "cannot run %s: %s", job->argv[0],
+		    ulimit_strerror(why.code));
 }
 
 /* In its own process group it could not read from our terminal. */

@@ -11,6 +11,7 @@
 #include "loop/loop.h"
 #include "sandbox/child.h"
 #include "tool/tool.h"
+#include "tool/ulimit.h"
 
 enum { GRACE_SECONDS = 5, CANNOT_EXECUTE = 126, NOT_FOUND = 127, SIGNALED = 128 };
 
@@ -92,7 +93,7 @@ start(char *const argv[], char **env)
 	if (caught == 0 && (started = fork()) == 0)
 		execute(argv, env);
 	if (started == -1)
-		tool_warn("cannot run %s: %s", argv[0], strerror(errno));
+		tool_warn("cannot run %s: %s", argv[0], ulimit_strerror(errno));
 	pid = started;
 	signal(SIGALRM, kill_child);
 	sigprocmask(SIG_SETMASK, &old, NULL);

@@ -3,9 +3,9 @@
 #include <sys/wait.h>
 
 #include <stdio.h>
-#include <string.h>
 
 #include "tool/tool.h"
+#include "tool/ulimit.h"
 #include "worker/check.h"
 
 enum { TIMEOUT_MS = 30 * 1000, NOT_EXECUTABLE = 126, NOT_FOUND = 127 };
@@ -43,7 +43,7 @@ start(struct worker *w)
 	health_check_started(&w->outcomes.health);
 	if (!capture_start(&w->check, (struct job){ argv, runner_environment(w->runner), .null_input = true },
 	    (struct capture_options){ .timeout_ms = TIMEOUT_MS, .with_errors = true, .tail_only = true }, &why))
-		conclude(w, -1, strerror(why.code));
+		conclude(w, -1, ulimit_strerror(why.code));
 }
 
 int64_t

@@ -180,3 +180,22 @@ $close"
 	http_proxy=$AMQP_MANAGEMENT_URL no_proxy=127.0.0.1 run -69 queue list --management-url "http://127.0.0.1:$spare"
 	[[ $output == *": nothing listens there "* ]]
 }
+
+@test "a key that libcurl cannot load gives 78, and one in base64 is not repeated" {
+	local option key
+	AMQP_MANAGEMENT_URL=https://localhost:$https key=$(base64 -w0 "$tls/client.key")
+	local files=(--tls-ca "$tls/ca.pem" --tls-cert "$tls/client.pem" --tls-key "$tls/client.key")
+	local shown="https://localhost:$https: cannot open ${key::12}...: +([A-Za-z ]); a certificate or key needs a file name, not the file's contents"
+	queue list "${files[@]}"
+	run -78 queue list "${files[@]}" --tls-key missing.key
+	[[ $output == *missing.key* ]]
+	for option in tls-ca tls-cert tls-key; do
+		run -78 queue list "${files[@]}" "--$option" "$key"
+		[[ $output == *$shown ]]
+	done
+	SSL_CERT_FILE=$key run -78 queue list
+	[[ $output == *$shown ]]
+	send -q inherits m
+	run worker -q inherits -c 1 --pass-url --management-url "$AMQP_MANAGEMENT_URL" "${files[@]}" --tls-key "$key" -- queue list
+	[[ $output == *$shown* ]]
+}

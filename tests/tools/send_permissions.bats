@@ -83,6 +83,7 @@ teardown_file() { delete_guest rmq-test-least_privilege || true; }
 	need_control ctl vhosts
 	add_guest rmq-test-least_privilege
 	changed='(it was accepted earlier: the password has probably been changed, or the user deleted)'
+	changed+='; if the password is a token, it may have expired, and --password-command can fetch new ones'
 	run -77 worker -u "${guest_url/secret/wrong}" -q "$q" --reply cat
 	[[ $output == *'cannot log in'* && $output != *"$changed"* ]]
 	worker --setup -q "$q"

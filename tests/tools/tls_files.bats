@@ -105,6 +105,46 @@ converts() { # FORMAT COMMAND OPTION... FILE
 	accepts --tls-cert client.pem --tls-key ./--BEGIN.key
 }
 
+@test "only the first 12 characters of a key in base64 are shown" {
+	local key option advice="; a certificate or key needs a file name, not the file's contents"
+	for key in "$(base64 -w0 client.key)" "$(base64 client.key)" "$(sed /^-/d client.key)"; do
+		for option in tls-ca tls-cert tls-key; do
+			run -78 try "--$option" "$key"
+			[[ $output == "send: cannot connect to "+([^ ])": cannot open ${key::12}...: "+([A-Za-z ])"$advice" ]]
+		done
+	done
+	run -78 send -u "amqps://${AMQP_URL##*@}?keyfile=$(printf %s "$key" | jq -sRr @uri)" x
+	[[ $output == *" ${key::12}...: "*"$advice" ]]
+
+	export key
+	# shellcheck disable=SC2016 # for the terminal's shell
+	run on_terminal 'send --port 1 --connect-timeout 1ms x --tls-key "$key" --cert="$key" --tls-ca "$key"'
+	[[ $output == *'you probably meant: '*" --tls-key ${key::12}... --cert=${key::12}... --tls-ca ${key::12}... x"* && $output != *"${key::13}"* ]]
+	run on_terminal "send --port 1 --connect-timeout 1ms x -u amqps://127.0.0.1?keyfile=$(base64 -w0 client.key)"
+	[[ $output == *'you probably meant: '*' -u URL x'* ]]
+}
+
+@test "a long name that could be base64 is used if it exists, and shown whole if it is clearly a name" {
+	local name long
+	long=$(printf 'key%.0s' {1..20})
+	for name in "${long:1}" "/$long" "$long.pem"; do
+		run -78 try --tls-cert client.pem --tls-key "$name"
+		[[ $output == *"cannot use the key in $name: No such file or directory" ]]
+	done
+	run -78 try --tls-cert client.pem --tls-key "$long"
+	[[ $output == *'cannot open keykeykeykey...: No such file or directory; '* ]]
+	cp client.key "$long"
+	accepts --tls-cert client.pem --tls-key "$long"
+	run on_terminal "send --port 1 --connect-timeout 1ms x --tls-key $long --message-id x$long"
+	[[ $output == *'you probably meant: '*" --tls-key $long --message-id x$long x"* ]]
+}
+
+@test "a hint keeps a long text whole if the option before it only begins like --key" {
+	local text='the night shift has checked every pump and found nothing to report'
+	run on_terminal "send --port 1 -W 0.1 --keep-trying '$text' -q log"
+	[[ $output == *'you probably meant: '*" --keep-trying -q log '$text'"* ]]
+}
+
 @test "PEM from a pipe is accepted, and a FIFO that was refused is not opened again" {
 	accepts --tls-ca <(cat ca.pem) --tls-cert <(cat client.pem) --tls-key <(cat client.key)
 	mkfifo fifo

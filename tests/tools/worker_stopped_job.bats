@@ -17,8 +17,9 @@ reports_stopped() { # WORKER-ARGUMENT...: the job writes the number of the proce
 	send -q "$queue" --message-id m1 x
 	spawn w worker -q "$queue" -c 1 "$@"
 	await_log 'is stopped' w.err
-	[ "$(head -n 1 w.err)" = "worker: message 'm1': its job holds a slot while process $(<pid) is stopped, by a signal \
-or for using the terminal; resume it with 'kill -CONT $(<pid)', or limit jobs with --job-timeout" ]
+	[ "$(head -n 1 w.err)" = "worker: message 'm1': its job holds a slot while process $(<pid) is stopped; jobs cannot \
+use the terminal, as to ask for a password; if a signal has stopped it instead, resume it with 'kill -CONT $(<pid)'; \
+--job-timeout ends such jobs" ]
 	kill -CONT "$(<pid)"
 	expect_status 0 w
 	[ "$(grep -c 'is stopped' w.err)" -eq 1 ]

@@ -12,6 +12,7 @@
 #include "connect/helper.h"
 #include "connect/password.h"
 #include "process/capture.h"
+#include "tool/ulimit.h"
 #include "tool/words.h"
 
 enum { LIMIT_MS = 60 * 1000, HEAD = PASSWORD_LONGEST + 2 };
@@ -25,7 +26,7 @@ static bool
 cannot_start(const struct job_error *why, struct rmq_error *e)
 {
 	if (why->fault == JOB_NO_RESOURCES)
-		return rmq_fail(e, RMQ_SYSTEM, 0, "cannot run the password command: %s", strerror(why->code));
+		return rmq_fail(e, RMQ_SYSTEM, 0, "cannot run the password command: %s", ulimit_strerror(why->code));
 	return rmq_fail(e, RMQ_CONFIG, 0, "cannot get a password from '%s': %s", name, strerror(why->code));
 }
 

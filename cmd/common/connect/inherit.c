@@ -39,10 +39,11 @@ inherit_drop_defaults(void)
 	unset_if_unchanged(urls_management_variable, strtoull(hashes, NULL, 16));
 }
 
+/* A key in base64 stays as it is, so that the child too knows not to show it. */
 static void
 put_path(FILE *out, const char *directory, const char *path)
 {
-	if (path != NULL && *path != '/')
+	if (path != NULL && *path != '/' && !rmq_tls_file_is_base64(path))
 		fprintf(out, "%s/", directory);
 	fprintf(out, "%s\t", path != NULL ? path : "");
 }

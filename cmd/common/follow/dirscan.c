@@ -34,7 +34,7 @@ open_file(const struct dirscan *scan, struct candidate *c)
 }
 
 static bool
-open_candidate(const struct dirscan *scan, struct candidate *c)
+open_candidate(struct dirscan *scan, struct candidate *c)
 {
 	if (!open_file(scan, c) || !fingerprint_extend(&c->fingerprint, &c->file))
 		c->error = errno;
@@ -46,7 +46,10 @@ open_candidate(const struct dirscan *scan, struct candidate *c)
 	else if (c != scan->live && (size_t)(c - scan->candidates) + RECENT_FILES < scan->count)
 		logfile_drop_fd(&c->file, c->entry->path);
 	errno = c->error == ENOENT ? EAGAIN : c->error;
-	return c->error == 0 || c->error == ENOTSUP || c->error == EACCES || c->error == EBADMSG;
+	if (c->error == 0 || c->error == ENOTSUP || c->error == EACCES || c->error == EBADMSG)
+		return true;
+	scan->failed_path = c->entry->path;
+	return false;
 }
 
 static int

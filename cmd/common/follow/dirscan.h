@@ -35,6 +35,7 @@ struct dirscan {
 	struct candidate **by_inode, **by_path;	/* the candidates, sorted for bsearch() */
 	/* The file that the log is being written to, or NULL.  If no name tells, dirscan_match() picks the newest. */
 	struct candidate *live;
+	const char	*failed_path;	/* if dirscan_open() has failed at a file, its path */
 };
 
 /*

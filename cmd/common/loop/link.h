@@ -12,6 +12,7 @@
 
 /* ms: for what is done at once; to end after a signal; for the broker's goodbye; for the session's better reason. */
 enum { LINK_ONE_SHOT = 10000, LINK_GRACE = 10000, LINK_GOODBYE = 5000, LINK_LATE = 250 };
+enum { LINK_UNREADY_CLOSE = 2000 };	/* ms, the limit of loop_close_unready() */
 
 /* All zero in the beginning. */
 struct link {

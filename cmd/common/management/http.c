@@ -205,6 +205,7 @@ classify(CURLcode code)
 	case CURLE_URL_MALFORMAT:
 	case CURLE_SSL_CACERT_BADFILE:
 	case CURLE_SSL_CERTPROBLEM:
+	case CURLE_BAD_FUNCTION_ARGUMENT:	/* newer versions give this for a private key that they cannot load */
 		return RMQ_CONFIG;
 	case CURLE_OUT_OF_MEMORY:
 		return RMQ_SYSTEM;
@@ -230,8 +231,6 @@ describe(CURLcode code, const char *details)
 		return "nothing listens there (enable the plugin rabbitmq_management, or use --management-url)";
 	if (code == CURLE_UNSUPPORTED_PROTOCOL && *proxy_variable == '\0')
 		return "the reply is not HTTP (is that the AMQP port, or one for https?)";
-	if (strstr(details, RMQ_PEM_BEGIN) != NULL)	/* libcurl repeats what it took for a file name */
-		return RMQ_PEM_NEEDS_NAME;
 	return *details != '\0' ? details : curl.strerror(code);
 }
 
@@ -258,6 +257,23 @@ is_proxy_unreachable(CURLcode code)
 	return code == CURLE_COULDNT_RESOLVE_PROXY || (code == CURLE_COULDNT_CONNECT && reply == 0);
 }
 
+/* libcurl's text repeats what it took for a file name, or its beginning.  Fails if that may be a private key. */
+static bool
+check_quoted_names(const struct rmq_uri *u, const char *details, struct rmq_error *error)
+{
+	const char *names[] = { u->cacertfile, u->certfile, u->keyfile, getenv("SSL_CERT_FILE"),
+	    getenv("SSL_CERT_DIR") };
+
+	for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+		bool is_quoted = names[i] != NULL &&
+		    memmem(details, strlen(details), names[i], strnlen(names[i], RMQ_BASE64_SHOWN)) != NULL;
+
+		if (is_quoted && !rmq_tls_file_check(names[i], error))
+			return false;
+	}
+	return true;
+}
+
 static bool
 explain(CURLcode code, const char *details, struct rmq_error *error)
 {
@@ -266,6 +282,8 @@ explain(CURLcode code, const char *details, struct rmq_error *error)
 
 	if (is_cut_handshake(code, details))
 		return rmq_fail(error, RMQ_UNAVAILABLE, 0, "the server closed the connection during the TLS handshake");
+	if (code == CURLE_PEER_FAILED_VERIFICATION && strstr(details, "not yet valid") != NULL)
+		return rmq_fail(error, status, 0, "%s" RMQ_WRONG_CLOCK, text);
 	if (is_untrusted(code))
 		return rmq_fail(error, status, 0, "%s; pass the server's CA with --tls-ca, in one file with the "
 		    "broker's if they differ", text);
@@ -342,7 +360,7 @@ http_send(const struct http_request *request, struct http_response *response, st
 	    .timed_out = code == CURLE_OPERATION_TIMEDOUT,
 	    .tls_failed = code == CURLE_PEER_FAILED_VERIFICATION || code == CURLE_SSL_CONNECT_ERROR };
 	curl.getinfo(handle, CURLINFO_RESPONSE_CODE, &response->status);
-	ok = code == CURLE_OK || explain(code, details, error);
+	ok = code == CURLE_OK || (check_quoted_names(request->broker, details, error) && explain(code, details, error));
 	curl.reset(handle);
 	return ok;
 }

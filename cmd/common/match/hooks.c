@@ -15,6 +15,7 @@
 #include "process/environ.h"
 #include "settle/duplicate.h"
 #include "tool/tool.h"
+#include "tool/ulimit.h"
 
 enum { QUOTED_OUTPUT = 300 };	/* the most bytes of a failed --judge command's output that an error quotes */
 
@@ -122,7 +123,7 @@ start(struct hooks *h, struct entry *e, struct rmq *mq)
 	job.env = h->environ.vars;
 	if (!capture_start(&h->captures[e->stage], job, options, &error))
 		fail(h, e, error.fault == JOB_NO_RESOURCES ? EX_OSERR : error.fault == JOB_NOT_FOUND ? 127 : 126,
-		    "cannot run %s: %s", job.argv[0], strerror(error.code));
+		    "cannot run %s: %s", job.argv[0], ulimit_strerror(error.code));
 }
 
 /* A shell or env(1) that cannot run the real command exits with 126 or 127, which is not the message's fault. */

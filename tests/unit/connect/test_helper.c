@@ -100,7 +100,7 @@ without_descriptors_none_is_started(void **state)
 	assert_int_equal(setrlimit(RLIMIT_NOFILE, &before), 0);
 	assert_false(started);
 	assert_false(helper_runs());
-	snprintf(expected, sizeof expected, "cannot run the password command: %s", strerror(EMFILE));
+	snprintf(expected, sizeof expected, "cannot run the password command: %s; raise 'ulimit -n'", strerror(EMFILE));
 	assert_string_equal(e.text, expected);
 }
 
