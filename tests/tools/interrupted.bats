@@ -96,6 +96,35 @@ spool_message() {
 	[ "$(depth "$q")" = 1 ]
 }
 
+# The flush publishes before the queue's declaration is answered, so its connection is not ready yet.
+flush_before_ready() { # PROXY_OPTION...
+	spool_message
+	rm proxy.out
+	spawn_proxy "$@"
+	AMQP_URL=$through$vhost spawn client spool flush spool --connect-timeout 120 -W 120
+	await_depth 10 1 "$q"
+}
+
+# bats test_tags=timing
+@test "a signal ends spool flush at once if its first connection was cut" {
+	flush_before_ready --silence 50.11
+	kill "$proxy_pid"
+	await_end "$proxy_pid" 10
+	kill "$client_pid"
+	strictly expect_status 75 client 4
+	grep '1 message left in the spool' client.err
+}
+
+# bats test_tags=timing
+@test "after a signal, spool flush awaits the confirms of a first connection that is not ready yet" {
+	flush_before_ready --delay 0.7
+	kill "$client_pid" || true # on a busy machine, it may have finished
+	await_end "$client_pid" 10
+	run ! grep 'left in the spool' client.err
+	spool flush spool
+	[ "$(depth "$q")" = 1 ]
+}
+
 @test "a worker that is stopped while it asks for the exchange's type exits as with --type" {
 	for type in '' --type=fanout; do
 		for ending in 0:--until-empty 1:--until-done; do

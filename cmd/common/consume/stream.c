@@ -69,7 +69,7 @@ stream_warn_of_time_as_offset(void)
 
 	if (bookmark_resumes())
 		return;
-	if (date_is_recent(seconds))
+	if (date_unit(bare_offset) != 0 && date_is_recent(seconds))	/* a clock in 1970 makes small numbers recent */
 		tool_warn("warning: %" PRIu64 " is taken as an offset in the stream; if you mean a time, write "
 		    "--offset=@%" PRIu64, bare_offset, seconds);
 	else if (date_expand(bare_offset, text) && rmq_date_parse(text, &date) && date_is_recent(date.seconds))

@@ -66,6 +66,6 @@ disk_flush(int fd)
 bool
 disk_is_failure(int error)
 {
-	return error == EIO || error == ESTALE || error == ETIMEDOUT || error == ENOTCONN || error == ENOMEM ||
-	    error == EMFILE || error == ENFILE;
+	return error == EIO || error == ESTALE || error == ETIMEDOUT || error == ENOTCONN || error == EHOSTDOWN ||
+	    error == ENOMEM || error == EMFILE || error == ENFILE;
 }
