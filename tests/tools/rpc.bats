@@ -604,7 +604,7 @@ rejected_replies_are() { # N
 }
 
 @test "with --attempts, the first failed request warns that requests are not retried" {
-	local warning='worker: warning: requests are not retried, despite --attempts; the caller gets the first failure'
+	local warning='worker: warning: requests ignore --attempts; they are not retried, and the caller gets the first failure'
 	declare_queue "$q.replies"
 	worker --setup -q "$q" --attempts 2
 	printf '%s\n' 0 1 1 | send -q "$q" -t "$q.replies" -l
@@ -612,6 +612,20 @@ rejected_replies_are() { # N
 	[ -z "$output" ]
 	run -1 worker -q "$q" --reply --attempts 2 -c 2 sh -c 'exit "$(cat)"'
 	[ "$(grep -cxF "$warning" <<<"$output")" -eq 1 ]
+}
+
+@test "requests ignore --delays, --exit-map and --halt-after, and the first failed one says so" {
+	local options=(-q "$q" --reply --delays 0.1s --exit-map '1=ack,2=stop' --halt-after 1)
+	declare_queue "$q.replies"
+	worker --setup -q "$q" --delays 0.1s
+	printf '%s\n' 0 1 2 3 | send -q "$q" -t "$q.replies" -l
+	run -0 worker "${options[@]}" -c 1 sh -c 'exit "$(cat)"'
+	[ -z "$output" ]
+	run -1 worker "${options[@]}" -c 3 sh -c 'exit "$(cat)"'
+	[ "$(grep ignore <<<"$output")" = "worker: warning: requests ignore --delays, --exit-map, --halt-after; they are not \
+retried, and the caller gets the first failure" ]
+	[ "$(grep -c 'replying with the error' <<<"$output")" -eq 3 ]
+	await_depth 10 4 "$q.replies"
 }
 
 @test "on a terminal, a worker without --reply says once that messages have a reply address" {

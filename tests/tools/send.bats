@@ -384,3 +384,16 @@ teardown() { end_spawned; }
 	run -64 send --rate 0 x
 	run -64 send --rate 1/x x
 }
+
+@test "--arg and --queue-type warn if only the envelopes name the queues" {
+	local option envelope='{"routing_key": "by_envelope", "payload": "x"}'
+	run -0 send -J -q by_envelope --queue-type classic <<<"$envelope"
+	[ -z "$output" ]
+	run -0 send -J <<<"$envelope"
+	[ -z "$output" ]
+	for option in --queue-type=quorum --arg=x-max-length=1; do
+		run -0 send -J "$option" <<<"$envelope"
+		[ "$output" = 'send: warning: --arg and --queue-type have no effect without --queue' ]
+	done
+	[ "$(depth by_envelope)" = 4 ]
+}
