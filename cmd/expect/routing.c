@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "expect/routing.h"
-#include "match/compare.h"
+#include "match/glob.h"
 #include "message/binding_key.h"
 #include "message/name.h"
 #include "message/topic.h"
@@ -57,7 +57,7 @@ routing_matches_as_glob(const struct opt_list *keys, struct rmq_bytes routing_ke
 		strlcpy(glob, keys->items[i], sizeof glob);
 		for (char *hash = glob; (hash = strchr(hash, '#')) != NULL;)
 			*hash = '*';
-		if (compare_glob(routing_key, glob))
+		if (glob_matches(routing_key, glob))
 			return true;
 	}
 	return false;

@@ -25,6 +25,7 @@ static bool
 selects(const char *text, struct rmq_bytes body)
 {
 	static struct rmq_table *headers;
+	static struct content content;
 	struct selector_value value;
 	const char *wrong;
 	struct condition *condition = condition_parse(text, false, &wrong);
@@ -35,8 +36,9 @@ selects(const char *text, struct rmq_bytes body)
 		return false;
 	if (headers == NULL)
 		FUZZ_CHECK(pairs_add(&headers, "a:b:int=5") == NULL && pairs_add(&headers, "t:json=[{}]") == NULL);
+	content_reset(&content);
 	verdict = condition_evaluate(condition, &(struct rmq_properties){ .headers = headers },
-	    &(struct rmq_delivery){ .body = body }, &value);
+	    &(struct rmq_delivery){ .body = body }, &content, &value);
 	free(condition_describe(condition));
 	condition_free(condition);
 	return verdict == CONDITION_TRUE;

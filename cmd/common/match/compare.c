@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* See compare.h. */
 
-#include <fnmatch.h>
-#include <locale.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -10,7 +8,6 @@
 #include "match/jsonscan.h"
 #include "match/memory.h"
 #include "tool/date.h"
-#include "tool/escape.h"
 
 #define ORDER(a, b) (((a) > (b)) - ((a) < (b)))
 
@@ -36,18 +33,6 @@ compare_bytes(struct rmq_bytes a, struct rmq_bytes b)
 	int order = common > 0 ? memcmp(a.data, b.data, common) : 0;
 
 	return order != 0 ? ORDER(order, 0) : ORDER(a.len, b.len);
-}
-
-/* Returns a C string that the caller frees.  Each NUL becomes \001, so that it does not end the string. */
-static char *
-to_string(struct rmq_bytes text)
-{
-	struct rmq_buffer copy = { 0 };
-
-	match_append(&copy, text.data, text.len);
-	for (size_t i = strlen(copy.data); i < copy.len; i += strlen(copy.data + i))
-		copy.data[i] = '\001';
-	return copy.data;
 }
 
 /* Surrounding white space is allowed, because bodies often end with a newline. */
@@ -85,7 +70,7 @@ order_numbers(const struct number *a, const struct number *b)
 bool
 compare_numbers(struct rmq_bytes a, struct rmq_bytes b, int *order)
 {
-	char *left = to_string(a), *right = to_string(b);
+	char *left = match_string(a), *right = match_string(b);
 	struct number x, y;
 	bool valid = parse_number(left, &x) && parse_number(right, &y);
 
@@ -108,7 +93,7 @@ parse_date(const char *text, struct rmq_date *date)
 bool
 compare_dates(struct rmq_bytes a, struct rmq_bytes b, int *order)
 {
-	char *left = to_string(a), *right = to_string(b);
+	char *left = match_string(a), *right = match_string(b);
 	struct rmq_date x, y;
 	bool valid = parse_date(left, &x) && rmq_date_parse(right, &y);
 
@@ -221,24 +206,4 @@ compare_json_equal(struct rmq_bytes a, struct rmq_bytes b)
 	default:
 		return equal_texts(a, b);
 	}
-}
-
-/* Binary data is matched bytewise: in a multibyte locale, fnmatch() may fail on it. */
-bool
-compare_glob(struct rmq_bytes text, const char *pattern)
-{
-	static locale_t bytewise;
-	char *string = to_string(text);
-	int result;
-
-	escape_locale();
-	if (!rmq_utf8(text)) {
-		if (bytewise == (locale_t)0)
-			bytewise = match_allocated(newlocale(LC_ALL_MASK, "C", (locale_t)0));
-		uselocale(bytewise);
-	}
-	result = fnmatch(pattern, string, 0);
-	uselocale(LC_GLOBAL_LOCALE);
-	free(string);
-	return result == 0;
 }

@@ -11,6 +11,5 @@ bool	compare_numbers(struct rmq_bytes a, struct rmq_bytes b, int *order);
 bool	compare_dates(struct rmq_bytes a, struct rmq_bytes b, int *order);	/* false unless both are dates */
 /* Compares two JSON values that jsonscan.h has found. 42 equals 42.0, and the order of members does not matter. */
 bool	compare_json_equal(struct rmq_bytes a, struct rmq_bytes b);
-bool	compare_glob(struct rmq_bytes text, const char *pattern);	/* the text may be binary */
 
 #endif

@@ -7,6 +7,7 @@
 
 #include "match/compare.h"
 #include "match/dialect.h"
+#include "match/glob.h"
 #include "match/memory.h"
 #include "message/topic.h"
 #include "tool/cmdline.h"
@@ -234,7 +235,7 @@ matches_as_regex(const struct condition *c, const struct selector_value *value, 
 		translate(at, len, whole, is_regex, c->negated, &glob);
 		if (any_case)
 			ignore_case(&glob);
-		matches = matches || compare_glob(line, glob.data);
+		matches = matches || glob_matches(line, glob.data);
 		append(&glob, line.len < text.len ? "*" : "");	/* unlike "$", a glob must match the line end too */
 		suggest(c, regex_or_topic, "~", &glob, spelling);
 	}
@@ -267,7 +268,7 @@ matches_as_globs(const struct condition *c, const struct selector_value *value, 
 			kept--;
 		glob.len = 0;
 		match_append(&glob, at, kept);
-		matches = matches || compare_glob(value->text, glob.data);
+		matches = matches || glob_matches(value->text, glob.data);
 		suggest(c, splits ? "a list of globs; use " : "a glob; use ", "~", &glob, spelling);
 	}
 	rmq_buffer_free(&glob);
@@ -346,7 +347,7 @@ matches_as_list(const struct condition *c, const struct selector_value *value, s
 
 		match_append(&text, item.data, item.len);
 		matches = matches || rmq_bytes_equal(value->text, item) ||
-		    (is_glob && compare_glob(value->text, text.data)) ||
+		    (is_glob && glob_matches(value->text, text.data)) ||
 		    (value->kind == SELECTED_SCALAR && compare_numbers(value->text, item, &order) && order == 0);
 		suggest(c, "a list; use ", is_glob ? "~" : "=", &text, spelling);
 		rmq_buffer_free(&text);
@@ -354,17 +355,37 @@ matches_as_list(const struct condition *c, const struct selector_value *value, s
 	return matches;
 }
 
+/* A quick test that spares most searches of the body the readings, which each need one of these signs there. */
+static bool
+is_plain_text_for_body(const struct condition *c)
+{
+	const char *operand = c->operand.text.data;
+
+	return c->selector.kind == SELECTOR_BODY && strpbrk(operand, "^$*|") == NULL && !has_case_flag(operand);
+}
+
 /* Most messages match no reading, so the spelling is built in a second pass. */
-bool
-dialect_matches(const struct condition *c, const struct selector_value *value, struct rmq_buffer *spelling)
+static bool
+matches_any_reading(const struct condition *c, const struct selector_value *value, struct rmq_buffer *spelling)
 {
 	static reading *const readings[] = { matches_as_topic, matches_as_regex, matches_as_globs, matches_as_list };
 
-	spelling->len = 0;
-	if (value->text.data == NULL || c->operand.typed || c->test == TEST_PRESENT || c->test >= TEST_LESS)
-		return false;
 	for (size_t i = 0; i < sizeof readings / sizeof *readings; i++)
 		if (readings[i](c, value, NULL))
 			return readings[i](c, value, spelling);
 	return false;
+}
+
+bool
+dialect_matches(const struct condition *c, const struct selector_value *value, struct rmq_buffer *spelling)
+{
+	spelling->len = 0;
+	if (value->text.data == NULL || c->operand.typed || c->test == TEST_PRESENT || c->test >= TEST_LESS)
+		return false;
+	if (is_plain_text_for_body(c))
+		return false;
+	if (matches_any_reading(c, value, spelling))
+		return true;
+	return c->content.data != NULL &&
+	    matches_any_reading(c, &(struct selector_value){ SELECTED_STRING, c->content }, spelling);
 }

@@ -9,7 +9,10 @@
 
 #include "match/condition.h"
 
-/* Whether the value matches the operand as it was evidently meant.  If so, `spelling' is "a KIND; use OPTIONS". */
+/*
+ * Whether the value, or the content that the condition has just read, matches the operand as it was evidently meant.
+ * If so, `spelling' is "a KIND; use OPTIONS".
+ */
 bool	dialect_matches(const struct condition *condition, const struct selector_value *value,
 	    struct rmq_buffer *spelling);
 

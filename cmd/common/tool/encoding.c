@@ -46,9 +46,18 @@ starts_with_ascii(const struct wide_encoding *e, const unsigned char *text, size
 	return true;
 }
 
+/* A quick test of the first two bytes, which belong to a BOM or include a NUL.  Filters apply it to every message. */
+static bool
+may_be_wide(const unsigned char *text, size_t len)
+{
+	return len >= 2 && (text[0] >= 0xfe || text[0] == 0 || text[1] == 0);
+}
+
 const char *
 encoding_problem(const void *text, size_t len)
 {
+	if (!may_be_wide(text, len))
+		return NULL;
 	for (size_t i = 0; i < sizeof wide_encodings / sizeof wide_encodings[0]; i++) {
 		const struct wide_encoding *e = &wide_encodings[i];
 

@@ -126,7 +126,7 @@ verdicts_of_a_deletion(void **state)
 
 		assert_non_null(c);
 		c->deletes = true;
-		if (condition_evaluate(c, NULL, &d, &value) != r->verdict)
+		if (condition_evaluate(c, NULL, &d, &(struct content){ 0 }, &value) != r->verdict)
 			fail_msg("%s on '%s'", r->filter, r->text);
 		condition_free(c);
 	}
