@@ -15,8 +15,8 @@
 
 struct browser;
 
-/* Starts to consume from the queue.  The arguments must outlive the browser. */
-struct browser *browser_open(struct rmq *mq, const struct rmq_config *config, const char *queue);
+/* Starts to consume from the queue.  The arguments must outlive the browser.  `timeout' is for the scan. */
+struct browser *browser_open(struct rmq *mq, const struct rmq_config *config, const char *queue, int64_t timeout);
 /*
  * Call this with every event of the session.  Returns false if the test should ignore the event, because it is a
  * message of the backlog or the reply to one of the browser's own requests.

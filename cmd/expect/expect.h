@@ -25,6 +25,7 @@ struct expect {
 	int64_t		 count;		/* messages that must fit */
 	bool		 exact;		/* no more than that may fit */
 	int64_t		 within;	/* ms from the binding on */
+	bool		 within_is_given;
 	char		**command;	/* ended by NULL, which may be the first */
 	bool		 chats;		/* people, or a script, hear when the binding stands */
 };

@@ -30,6 +30,13 @@ move_stop(struct mover *m)
 	scan_stop(&m->scan, -1);
 }
 
+void
+move_hold(struct mover *m, const struct rmq_delivery *d, enum move_stay reason)
+{
+	move_ledger_hold(&m->ledger, reason);
+	scan_hold(&m->scan, d->tag);
+}
+
 bool
 move_is_late(const struct mover *m)
 {

@@ -5,19 +5,23 @@
 #include <string.h>
 #include <strings.h>
 
+#include "message/headers.h"
 #include "message/origin.h"
 #include "message/pause.h"
 #include "message/retry_name.h"
 #include "move/origin.h"
 
+static const char *const route_headers[] = { "x-origin-exchange", "x-origin-routing-key", "x-origin-queue" };
+
+typedef bool string_reader(const struct rmq_table *headers, const char *name, struct rmq_bytes *value);
+
 static bool
-read_noted(struct origin *o, const struct rmq_table *headers)
+read_noted(struct origin *o, const struct rmq_table *headers, string_reader *read)
 {
 	struct rmq_bytes moved_to;
 
-	if (!rmq_table_string(headers, "x-origin-queue", &o->queue) ||
-	    !rmq_table_string(headers, "x-origin-exchange", &o->exchange) ||
-	    !rmq_table_string(headers, "x-origin-routing-key", &o->routing_key))
+	if (!read(headers, "x-origin-queue", &o->queue) || !read(headers, "x-origin-exchange", &o->exchange) ||
+	    !read(headers, "x-origin-routing-key", &o->routing_key))
 		return false;
 	o->moved = rmq_table_string(headers, "x-origin-bcc", &moved_to) && rmq_bytes_equal(moved_to, o->queue);
 	return true;
@@ -85,14 +89,19 @@ has_expired(struct rmq_bytes queue, const struct rmq_table *headers, const char 
 	return rmq_bytes_equal(reason, rmq_bytes("expired"));
 }
 
-/* If the message that died was itself a copy, its headers have the exchange and key that it was published with. */
+/*
+ * If the message that died was itself a copy, its headers have the exchange and key that it was published with.  Once
+ * it is parked, those are archived with its deaths, except by releases before 0.23.0.
+ */
 static enum origin_kind
 resolve_copy(struct origin *o, const struct rmq_table *headers)
 {
 	struct origin noted = { .expired = o->expired };
 
-	if (!origin_is_copy_exchange(o->exchange) || !read_noted(&noted, headers) ||
-	    !rmq_bytes_equal(noted.queue, o->queue) ||
+	if (!origin_is_copy_exchange(o->exchange) ||
+	    (!read_noted(&noted, headers, rmq_table_death_string) && !read_noted(&noted, headers, rmq_table_string)))
+		return ORIGIN_BROKER;
+	if (!rmq_bytes_equal(noted.queue, o->queue) ||
 	    (!origin_is_direct(o) && !rmq_bytes_equal(o->routing_key, noted.routing_key)))
 		return ORIGIN_BROKER;
 	*o = noted;
@@ -111,7 +120,7 @@ origin_find(struct origin *o, const struct origin_question *q, const struct rmq_
 	*o = (struct origin){ 0 };
 	if (headers == NULL)
 		return ORIGIN_UNKNOWN;
-	if (read_noted(o, headers) && retry_name_is_dead(rmq_bytes(q->source), &o->queue))
+	if (read_noted(o, headers, rmq_table_string) && retry_name_is_dead(rmq_bytes(q->source), &o->queue))
 		return ORIGIN_WORKER;
 	o->moved = false;
 	if (!rmq_table_death(headers, &o->exchange, &o->routing_key, &o->queue))
@@ -127,18 +136,45 @@ origin_find(struct origin *o, const struct origin_question *q, const struct rmq_
 	return q->forgeable && !agrees(o, headers, q->to_queue) ? ORIGIN_DOUBTED : resolve_copy(o, headers);
 }
 
+void
+origin_forget(struct rmq_table *headers)
+{
+	for (size_t i = 0; i < sizeof route_headers / sizeof *route_headers; i++)
+		rmq_table_remove(headers, route_headers[i]);
+}
+
+/*
+ * Without an archived route, the headers name the dead-letter queue's, which is no origin.  But if the message that
+ * died had come through a return exchange, they may be older, and its next dead-lettering may need them.
+ */
+bool
+origin_unpark(struct rmq_table *headers, const struct rmq_table *received, const struct origin *o,
+    struct rmq_error *error)
+{
+	struct rmq_bytes value;
+
+	if (rmq_table_has(received, "x-death") || !rmq_table_has(received, "x-origin-death"))
+		return true;
+	for (size_t i = 0; i < sizeof route_headers / sizeof *route_headers; i++)
+		if (rmq_table_death_string(received, route_headers[i], &value) &&
+		    !headers_set(headers, route_headers[i], value, error))
+			return false;
+	if (rmq_table_string(headers, "x-origin-queue", &value) && !rmq_bytes_equal(value, o->queue) &&
+	    (origin_is_direct(o) || !origin_is_copy_exchange(o->exchange)))
+		origin_forget(headers);
+	return true;
+}
+
 bool
 origin_restore(struct rmq_table *headers, bool to_queue, struct rmq_error *error)
 {
 	static const char *const of_failures[] = { "x-first-failed-at", "x-last-failed-at", "x-last-exit",
 	    "x-last-signal", "x-last-error", "x-dead-reason", "x-attempt", "x-later", "x-paused-at" };
-	static const char *const of_origin[] = { "x-origin-exchange", "x-origin-routing-key", "x-origin-queue" };
 
 	for (size_t i = 0; i < sizeof of_failures / sizeof *of_failures; i++)
 		rmq_table_remove(headers, of_failures[i]);
 	if (to_queue)
 		return rmq_table_set(headers, "x-attempt", RMQ_INT32, "0", error);
-	for (size_t i = 0; i < sizeof of_origin / sizeof *of_origin; i++)
-		rmq_table_remove(headers, of_origin[i]);
+	origin_forget(headers);
 	return true;
 }

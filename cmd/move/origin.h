@@ -34,6 +34,13 @@ struct origin_question {
 };
 enum origin_kind origin_find(struct origin *, const struct origin_question *, const struct rmq_table *headers);
 bool	origin_is_direct(const struct origin *o);	/* published to its queue by the default exchange */
+void	origin_forget(struct rmq_table *headers);	/* removes x-origin-exchange, -routing-key and -queue */
+/*
+ * For a dead letter that returns to `o'.  If it was parked in another queue, which archived its deaths, this undoes
+ * what that move noted in the headers.
+ */
+bool	origin_unpark(struct rmq_table *headers, const struct rmq_table *received, const struct origin *o,
+	    struct rmq_error *error);
 /*
  * The headers of a worker's copy become those of a message that has not been tried.  It is then either what it was
  * before, or goes past all exchanges to its queue, whose worker tells its command the old exchange and key.

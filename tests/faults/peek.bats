@@ -73,10 +73,10 @@ expect_all() {
 		echo "$status $output" >"log.$n"
 	done
 	if limits_classic; then
-		grep "^receive: cannot copy message '.*' to the end of queue '$q': the queue is full or unavailable; requeuing it, although the delivery limit may drop it$" log.1
+		grep "^receive: cannot copy message '.*' to the end of queue '$q', nor 2 more: the queue is full or unavailable; requeuing them, although the delivery limit may drop them$" log.1
 		run ! grep 'saved a backup' log.1
 		files=("$PWD"/state/rmq-tools/rescued-*.jsonl)
-		grep -F " in '${files[0]}'; to send all of them again, also those that were not dropped, run: send -J --restore -f FILE" log.*
+		grep -F "with a login that may publish to amq.default, and run: send -J --restore -f ${files[0]}" log.*
 		[ "$(awk '/^receive: saved a backup of / { saved += $6 } END { print saved }' log.5)" = 3 ]
 		[ "$(stat -c %a "${files[0]}")" = 600 ]
 		run ! grep '^0 ' log.*

@@ -39,6 +39,21 @@ origin_keys(const struct rmq_table *headers, struct rmq_bytes queue)
 	};
 }
 
+/* A copy that would have gone by name needs the noted key, by which origin_key_kept() recognizes it. */
+struct rmq_original
+origin_keys_by_exchange(const struct rmq_table *headers, struct rmq_bytes queue)
+{
+	struct rmq_original original = origin_keys(headers, queue);
+
+	if (original.key.data == NULL) {
+		if (!rmq_table_string(headers, "x-origin-routing-key", &original.key))
+			original.key = queue;
+		original.queue_is_key = !rmq_bytes_equal(original.key, queue);
+	}
+	original.by_exchange = true;
+	return original;
+}
+
 bool
 origin_key_kept(const struct rmq_delivery *d, const struct rmq_table *headers)
 {

@@ -27,6 +27,8 @@ bool	origin_may_differ(const struct rmq_delivery *d);	/* false: that function ne
 bool	origin_is_copy_exchange(struct rmq_bytes exchange);	/* the default exchange or a return exchange */
 /* How to publish a copy with these headers to this queue.  Borrows from the headers. */
 struct rmq_original origin_keys(const struct rmq_table *headers, struct rmq_bytes queue);
+/* The same for a login that may not use the default exchange. */
+struct rmq_original origin_keys_by_exchange(const struct rmq_table *headers, struct rmq_bytes queue);
 bool	origin_key_kept(const struct rmq_delivery *d, const struct rmq_table *headers);	/* it is a copy with that key */
 /*
  * Notes it in the headers of a copy of what was delivered from this queue with the headers `received'.  A copy of a

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See settle/notices.h. */
 #include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
 #include <rmq_probe.h>
@@ -95,14 +96,29 @@ notices_nacked(struct notices *n, const char *queue)
 }
 
 void
-notices_not_copied(const struct notices *n, const struct rmq_delivery *d, const char *queue, const char *why)
+notices_not_copied(struct notices *n, const struct rmq_delivery *d, const char *queue, const char *why)
 {
 	struct rmq_properties p = { 0 };
 	struct rmq_error error = { 0 };
 
+	if (n->not_copied++ > 0)
+		return;
 	rmq_decode_properties(n->mq, d, &p, &error);
-	tool_warn("cannot copy %s to the end of queue '%s': %s; requeuing it, although the delivery limit may drop it",
-	    label_message(p.message_id, d->routing_key), queue, why);
+	snprintf(n->first_message, sizeof n->first_message, "%s to the end of queue '%s'",
+	    label_message(p.message_id, d->routing_key), queue);
+	strlcpy(n->first_cause, why, sizeof n->first_cause);
+}
+
+void
+notices_flush(struct notices *n)
+{
+	if (n->not_copied == 1)
+		tool_warn("cannot copy %s: %s; requeuing it, although the delivery limit may drop it",
+		    n->first_message, n->first_cause);
+	else if (n->not_copied > 1)
+		tool_warn("cannot copy %s, nor %zu more: %s; requeuing them, although the delivery limit may drop them",
+		    n->first_message, n->not_copied - 1, n->first_cause);
+	n->not_copied = 0;
 }
 
 void

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* notices - the warnings of unsettled.c about delivery limits; all but the last two are printed once */
+/* notices - the warnings of unsettled.c about delivery limits; all but those of failed copies are printed once */
 #ifndef NOTICES_H
 #define NOTICES_H
 
@@ -11,6 +11,8 @@ struct notices {
 	uint64_t	 exempt;	/* a bit for each consumer whose queue has a safe limit from `worker --setup' */
 	const char	*counting;	/* a queue that counts requeues against an unknown limit, or NULL */
 	bool		 warned_limit, warned_copying, warned_nacked;
+	size_t		 not_copied;	/* failed copies since the last notices_flush() */
+	char		 first_message[600], first_cause[600];	/* of those: its label and queue, and why it failed */
 };
 
 void	notices_exempt(struct notices *n, unsigned consumer);
@@ -24,7 +26,8 @@ void	notices_suspect(struct notices *n, const char *queue);
 void	notices_requeued(struct notices *n);
 void	notices_copying(struct notices *n, const char *queue);
 void	notices_nacked(struct notices *n, const char *queue);
-void	notices_not_copied(const struct notices *n, const struct rmq_delivery *d, const char *queue, const char *why);
+void	notices_not_copied(struct notices *n, const struct rmq_delivery *d, const char *queue, const char *why);
+void	notices_flush(struct notices *n);	/* prints one line for all copies that failed since the last call */
 void	notices_unconfirmed(size_t copies);	/* warns that so many requeued messages may arrive twice */
 
 #endif
