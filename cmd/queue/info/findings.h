@@ -18,5 +18,7 @@ bool	findings_check_delay_queues(json_t *report);
 bool	findings_check_limits(json_t *report);
 bool	findings_check_dead_letters(json_t *report);
 bool	findings_check_policies(json_t *report);
+/* A part of findings_check_limits().  It can miss a case, so it does not count as checked or unchecked. */
+void	findings_check_inherited_counts(json_t *report);
 
 #endif

@@ -18,6 +18,7 @@ bool	 info_setting_is(const json_t *report, const char *name, const char *value)
 bool	 info_knows_settings(const json_t *report);
 bool	 info_has_type(const json_t *report, const char *type);
 bool	 info_has_limit(const json_t *report, const char *name);
+json_int_t info_delivery_limit(const json_t *report);	/* -1 if the queue has none */
 bool	 info_has_length_limit(const json_t *report);
 bool	 info_rejects_publishes(const json_t *report);	/* whether the queue rejects publishes when full */
 /* Whether the queue is at its length limit: JSON true, false, or null if unknown.  The report must have "ready". */

@@ -15,6 +15,8 @@
 #include "queue/statistics.h"
 
 enum { DEFAULT_DELIVERY_LIMIT = 20 };	/* of quorum queues, from RabbitMQ 4.0 on */
+/* A delivery limit this high stands for "unlimited", which older brokers cannot express. */
+enum { NOMINAL_DELIVERY_LIMIT = 1000000 };
 
 json_t *
 info_setting(const json_t *report, const char *name)
@@ -47,6 +49,15 @@ bool
 info_has_limit(const json_t *report, const char *name)
 {
 	return json_is_integer(info_setting(report, name)) && json_integer_value(info_setting(report, name)) >= 0;
+}
+
+json_int_t
+info_delivery_limit(const json_t *report)
+{
+	json_int_t limit = json_integer_value(info_setting(report, "delivery-limit"));
+	bool applies = info_has_type(report, "quorum") && info_has_limit(report, "delivery-limit");
+
+	return applies && limit < NOMINAL_DELIVERY_LIMIT ? limit : -1;
 }
 
 bool
