@@ -307,14 +307,20 @@ fleet_time(const struct worker *w)
 	return w->fleet.mq == NULL && w->fleet.again > 0 ? w->fleet.again : -1;
 }
 
-/* That it drains is the last that is heard of it, and somebody may be waiting for that. */
+/*
+ * That it drains is the last that is heard of it, and somebody may be waiting for that.  If the same host has left the
+ * worker's own close unanswered, as a cluster without a majority does, a second wait would only delay the exit.
+ */
 void
 fleet_end(struct worker *w)
 {
 	struct fleet *f = &w->fleet;
+	bool host_answers = !rmq_close_timed_out(w->mq);
 
-	if (f->up)
+	if (host_answers && f->up)
 		loop_goodbye(f->mq);
+	else if (host_answers)
+		loop_close_unready(f->mq);
 	rmq_free(f->mq);
 	f->mq = NULL;
 }

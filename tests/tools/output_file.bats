@@ -140,12 +140,13 @@ ours, theirs = os.openpty() if sys.argv[1] == "terminal" else (s.detach() for s 
 os.close(ours)
 sys.exit(subprocess.call(sys.argv[3:], **{sys.argv[2]: theirs}))'
 	job=(worker -q "$queue" --attempts 1 -c 2 sh -c 'exit 141')
+	put one two
 	for stream in stdout stderr; do
-		put one two
 		run -1 /usr/bin/python3 -c "$hung_up" terminal $stream "${job[@]}"
 		[[ $output != *reader* ]]
+		# The jobs inherit only standard output, so only its hangup spares their attempts.
+		if [ $stream = stdout ]; then await_depth 10 2 "$queue"; else await_depth 10 2 "$queue.dead"; fi
 	done
-	await_depth 10 4 "$queue.dead"
 	put one
 	run -74 /usr/bin/python3 -c "$hung_up" socket stdout "${job[@]}"
 	await_depth 10 1 "$queue"

@@ -7,6 +7,7 @@
 
 #include "loop/loop.h"
 #include "tool/tool.h"
+#include "worker/output/inherited.h"
 #include "worker/output/printer.h"
 
 enum { CHUNK = 64 * 1024, CHUNKS_PER_TURN = 64 };
@@ -236,6 +237,22 @@ cut_off_pipes(struct printouts *list)
 		}
 }
 
+/* Handlers that print nothing do not need a reader, and jobs that print nothing do not need a terminal. */
+static bool
+needs_output(const struct printer *p)
+{
+	const struct printout *job;
+
+	if (p->out.written < p->out.added)
+		return true;
+	if (p->config.mode == PRINT_HANDLERS)
+		return false;
+	TAILQ_FOREACH(job, &p->ended, link)
+		if (printer_has_lost(job))
+			return true;
+	return !inherited_has_hung_up(STDOUT_FILENO);
+}
+
 static void
 check_error(struct printer *p)
 {
@@ -243,7 +260,7 @@ check_error(struct printer *p)
 	const struct reader *reader = &p->out.reader;
 	int error = p->out.error;
 
-	if (error == 0 || p->failed || shutdown->stage >= STAGE_RELEASING)
+	if (error == 0 || p->failed || shutdown->stage >= STAGE_RELEASING || !needs_output(p))
 		return;
 	p->failed = true;
 	if (error == EPIPE && reader->tracked && !reader_report_loss(reader) && reader_pending(reader))
@@ -281,9 +298,7 @@ printer_run(struct printer *p)
 	if (p->config.mode == PRINT_JOBS)
 		add_printouts(p);
 	output_io(&p->out, 0);
-	/* Handlers that print nothing do not need a reader. */
-	if (p->config.mode != PRINT_HANDLERS || p->out.written < p->out.added)
-		check_error(p);
+	check_error(p);
 }
 
 void *
