@@ -32,6 +32,11 @@ def excuse(problem, strikes):
     return None
 
 
+def is_grave(problem):
+    """Whether the problem counts even after an error that the kernel would never give for that call."""
+    return problem.startswith(("crashed", "lost or damaged messages"))
+
+
 def names_cause(fault, run):
     cause = "timed out" if fault.what == "ETIMEDOUT" else os.strerror(getattr(errno, fault.what))
     return cause.lower() in run.said.lower()
@@ -86,10 +91,9 @@ def check_failed_run(scenario, fault, run, healthy):
         yield "warns of another cause"
 
 
-def allowed_repeats(scenario, faults):
-    if not all(fault.is_signal for fault in faults):
-        return float("inf")
-    return sum(scenario.kill_repeats if fault.what == "KILL" else scenario.stop_repeats for fault in faults)
+def allowed_repeats(scenario, fault):
+    """An error can keep a run from recording its progress, just as SIGKILL does."""
+    return scenario.stop_repeats if fault.is_signal and fault.what != "KILL" else scenario.kill_repeats
 
 
 def check_messages(trial, faults):
@@ -103,7 +107,7 @@ def check_messages(trial, faults):
         yield f"good jobs failed: {dead}"
     elif scenario.resumes and found.count(MESSAGES[0]) > 1:
         yield f"repeated the work of an earlier run: {found}"
-    elif len(found + dead) > len(MESSAGES) + allowed_repeats(scenario, faults):
+    elif len(found + dead) > len(MESSAGES) + sum(allowed_repeats(scenario, fault) for fault in faults):
         yield f"too many duplicates: {found + dead}"
     elif scenario.ordered and list(dict.fromkeys(found)) != MESSAGES:
         yield f"wrong order: {found}"

@@ -71,6 +71,11 @@ show_counts() { printf '# %s\n' "${lines[@]}" >&3; }
 }
 
 # bats test_tags=slow
+@test "the sweep fails for a wrong cause, for too many duplicates, and for a crash or loss at another call" {
+	"$tests/sweep/self_test.py"
+}
+
+# bats test_tags=slow
 @test "no error or signal at a stored file loses a message" {
 	play --quick
 	show_counts

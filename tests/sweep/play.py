@@ -76,9 +76,10 @@ class Cell:
     @property
     def verdict(self):
         excuses = [audit.excuse(problem, self.strikes) for problem in self.problems]
-        if self.impossible:
+        unexcused = [problem for problem, excuse in zip(self.problems, excuses) if excuse is None]
+        if self.impossible and not any(map(audit.is_grave, unexcused)):
             return "struck another call"
-        if None in excuses:
+        if unexcused:
             return "failed"
         if self.unreached:
             return "not reached"

@@ -37,7 +37,7 @@ class Scenario:
     resumes: bool = False  # `before` finishes the first message, so no run may repeat it
     fails: str = ""  # the message that belongs in $Q.dead
     ordered: bool = True
-    kill_repeats: int = len(MESSAGES)  # the duplicates that each SIGKILL may cause
+    kill_repeats: int = len(MESSAGES)  # the duplicates that each SIGKILL or error may cause
     stop_repeats: int = 0  # the same for other signals
     signals: str = "KILL TERM"
     errors: bool = True  # whether its calls also fail
