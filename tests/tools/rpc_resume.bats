@@ -26,6 +26,12 @@ serve() { # ARG...
 	await_consumers 10 1 "$q"
 }
 
+# A server acknowledges a request after its reply, so killing it could leave the last one in the queue.
+stop_server() {
+	kill -TERM "$server_pid"
+	expect_status 0 server
+}
+
 # Sets $first to the name of the killed run's reply queue.
 kill_caller() {
 	kill -KILL "$caller_pid"
@@ -71,7 +77,7 @@ is_exact() { cmp in results && [ ! -s failed ]; }
 		serve --prefetch $prefetch -- sh -c 'echo >>runs; [ "$(wc -l <runs)" -gt 16 ] || sleep 0.25; cat'
 		batch --idle-timeout 2 -W 60
 		is_exact
-		end_spawned
+		stop_server
 		rm runs
 	done
 }
@@ -131,7 +137,7 @@ is_exact() { cmp in results && [ ! -s failed ]; }
 		[ -z "$output" ]
 		is_exact
 		[ "$(reply_queue)" != "$first" ]
-		end_spawned
+		stop_server
 		await_consumers 10 0 "$q"
 	done
 }
