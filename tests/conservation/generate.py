@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: MIT
 """Draws scenarios. The first choice of each list is the simplest, which is where shrinking ends.
 
-Only the exceptions in docs/guarantees.md, failures.md and scheduling.md are avoided; each has a comment here.
+Only the exceptions in docs/guarantees.md, delivery-limits.md, failures.md and scheduling.md are avoided; each has a
+comment here.
 A repeatable scenario has no fault, and no result that depends on a clock or a race.
 """
 
