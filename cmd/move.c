@@ -45,7 +45,7 @@ static const struct opt options[] = {
 	{ .help = "Messages" },
 	{ 'c', "count", "N", opt_number, &plan.count, "stop after N messages", .min = 1, .max = INT64_MAX,
 	    .common = true },
-	{ 'n', NULL, "N", opt_number, &plan.count, .ours = "-c", .min = 1, .max = INT64_MAX },
+	{ 'n', NULL, .ours = "use -c" },
 	{ 0, "filter", "EXPR", match_add, &filters,
 	    "select messages by a condition such as NAME=VALUE, 'body~*TEXT*' or '.path>N'",
 	    .many = true, .common = true },
@@ -57,7 +57,6 @@ static const struct opt options[] = {
 	{ 'p', "prefetch|prefetch-count", "N", opt_number, &plan.prefetch,
 	    "limit on unacknowledged messages (default: 2000; 65535 if messages are selected or routed individually)",
 	    .min = 1, .max = BROWSE_MAX_LIMIT },
-	{ 0, "force", NULL, opt_flag, &(bool){ false } },	/* accepted for old scripts; has no effect */
 	{ 0 }
 };
 

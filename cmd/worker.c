@@ -57,7 +57,6 @@ static const struct opt rpc_queue_option[] = {
 static const struct opt options[] = {
 	{ 'P', "jobs", "N", opt_number, &jobs, "commands to run at once (default: 1)", .min = 1, .max = 65535,
 	    .common = true },
-	{ 'j', NULL, "N", opt_number, &jobs, .ours = "-P", .min = 1, .max = 65535 },
 	{ 'p', "prefetch|prefetch-count", "N", opt_number, &prefetch,
 	    "limit on unacknowledged messages (default: automatic, at least --jobs)",
 	    .min = 1, .max = 65535 },
@@ -69,8 +68,8 @@ static const struct opt options[] = {
 	    .common = true },
 	{ 0, "until-eof", NULL, opt_flag, &until_eof, "like --until-done, but not before standard input has ended",
 	    .hint_if_late = true },
+	{ 'j', NULL, .ours = "use -P" },
 	{ 0, "concurrency|parallel", .ours = "use --jobs" },
-	{ 0, "max-time", "SECS", opt_seconds, &limit_options.timeout, .ours = "--timeout" },
 	{ 0, "grace", "SECS", opt_seconds, &grace,
 	    "time for running commands to finish when the worker stops (default: 30)" },
 	{ 0, "notify-fd", "N", opt_number, &notify_fd,

@@ -19,13 +19,9 @@
 
 static opt_set set_text, set_number, set_size, set_ms, set_age, set_true, set_choice, set_any, refuse_exclusive;
 
-static int how;			/* index into declares */
+static int how = RMQ_MAKE;	/* an enum rmq_declare */
 static bool transient, auto_delete;
 static struct rmq_table *arguments;
-
-enum { MUST_EXIST = 1, IF_MISSING };
-static const char *const hows[] = { "strict", "passive", "auto", NULL };
-static const enum rmq_declare declares[] = { RMQ_MAKE, RMQ_FIND, RMQ_FIND_OR_MAKE };
 
 static const char *const types[] = { "quorum", "classic", "stream", NULL };
 static const char *const overflows[] = { "drop-head", "reject-publish", "reject-publish-dlx", NULL };
@@ -37,10 +33,9 @@ static const char *const strategies[] = { "at-most-once", "at-least-once", NULL 
 const struct opt queue_declare_options[] = {
 	{ .help = "For declare" },
 	{ 0, "if-missing", NULL, opt_value, &how, "leave a queue that exists as it is, whatever its settings",
-	    .value = IF_MISSING, .common = true },
+	    .value = RMQ_FIND_OR_MAKE, .common = true },
 	{ 0, "must-exist", NULL, opt_value, &how, "create nothing, only check that the queue exists",
-	    .value = MUST_EXIST },
-	{ 0, "declare", "HOW", opt_choice, &how, .choices = hows, .ours = "--if-missing or --must-exist" },
+	    .value = RMQ_FIND },
 	{ 0, "ttl", .ours = "use --message-ttl with a unit, as in --message-ttl 60s" },
 	{ 0, "dlx", .ours = "use --dead-letter-exchange" },
 	{ 0, "queue-type|type", "TYPE", set_choice, ARGUMENT("x-queue-type"),
@@ -175,7 +170,7 @@ queue_declare(char **operands)
 	order_open(&s, "queue", LINK_ONE_SHOT);
 	rmq_declare_queue(s.mq, &(struct rmq_queue){
 	    .name = operands[0],
-	    .declare = declares[how],
+	    .declare = (enum rmq_declare)how,
 	    .transient = transient,
 	    .auto_delete = auto_delete,
 	    .accept = "--if-missing",
@@ -184,6 +179,6 @@ queue_declare(char **operands)
 	if (order_await(&s, RMQ_READY, -1, &e) && !transient)
 		durability_check_dead_letters(&s, operands[0], arguments);
 	else if (rmq_failed(s.mq) && rmq_error(s.mq)->code == REPLY_LOCKED)
-		s.succeeded = declares[how] != RMQ_MAKE;	/* it exists, as another connection's exclusive queue */
+		s.succeeded = how != RMQ_MAKE;	/* it exists, as another connection's exclusive queue */
 	return order_close(&s, EX_OK);
 }

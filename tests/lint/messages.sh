@@ -67,4 +67,4 @@ END {
 	check(last, code)
 	exit bad
 }
-' $(find cmd lib -name '*.[ch]' ! -name help.c ! -name opt_print.c ! -name abbreviation.c | sort)
+' $(find cmd lib -name '*.[ch]' ! -name help.c ! -name opt_print.c | sort)

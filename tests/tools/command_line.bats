@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# Repeated, abbreviated and renamed options, options after operands, and the options of amqp-tools.
+# Repeated and abbreviated options, options after operands, and the options of amqp-tools.
 # bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
@@ -18,7 +18,7 @@ setup() {
 	run -0 send -q "$q" -q "$q" -W 1ms -W 60 --transient -p --priority 1 --priority 2 -H a=1 -H b=2 \
 		--queue-type=stream --queue-type=classic x
 	[ -z "$output" ]
-	run -0 receive -q "$q" -c 5 -n 1 -W 60 -F %s -F '%m %P %h'
+	run -0 receive -q "$q" -c 5 -c 1 -W 60 -F %s -F '%m %P %h'
 	[ "$output" = '2 2 {"a":"1","b":"2"}' ]
 }
 
@@ -56,31 +56,58 @@ setup() {
 	[[ $output == ab || $output == ba ]]
 }
 
-@test "an abbreviation keeps its meaning beside newer options, which have none" {
-	printf a,b | send -q "$q" --del , # --delay is newer than --delimiter
-	run -0 receive -q "$q" --until --time 60 --cou 2
-	[ "$output" = $'a\nb' ]
+@test "a long option cannot be abbreviated, and the error never shows a password" {
 	run -64 send --dela 5 x
 	[[ $output == *'did you mean --delay?'* ]]
-	run -64 receive --no
+	run -64 receive -q "$q" --until
+	run -64 send --password=hunter2 x
+	[[ $output == *'other users can read the command line'* && $output != *hunter2* ]]
+	run -64 send --pass=hunter2 x
+	[[ $output == *'unknown option --pass'* && $output != *hunter2* ]]
 }
 
-@test "a prefix of --password takes a file, and never shows a password" {
-	for option in --password --passw --pass; do
-		run -64 send "$option=hunter2" x
-		[[ $output == *'other users can read the command line'* && $output != *hunter2* ]]
+@test "a former name gives 64 and does nothing" {
+	local line expected
+	seq 3 | send -q "$q" -l
+	while IFS='|' read -r line expected; do
+		run -64 eval "$line"
+		echo "$line: $output"
+		[[ ${#lines[@]} == 1 && $output == *"unknown option $expected"* ]]
+	done <<-END
+		receive -q $q -n 1|-n: use -c
+		receive -q $q --peek --force|--force
+		receive -q $q --until|--until
+		receive_logs_topic -q $q -W 1 a.b -n 5|-n: use -c
+		receive_logs_topic -q $q -W 1 a.b -n5|-n: use -c
+		receive_logs_topic -q $q -W 1 a.b -n=5|-n: use -c
+		worker -q $q -n 1 true|-n: use -c
+		worker -q $q -c 1 -j2 true|-j: use -P
+		worker -q $q --max-time 1 true|--max-time
+		move $q $q.to -n 1|-n: use -c
+		move --force $q $q.to|--force
+		move --drop-expiration $q $q.to|--drop-expiration
+		queue declare --declare=auto $q.to|--declare
+		send --reply -q $q hello|--reply, did you mean --reply-to?
+		send -q $q --cafile ca.pem x|--cafile or --tls-ca-file: use --tls-ca
+		send -q $q --tls-ca-file ca.pem x|--cafile or --tls-ca-file: use --tls-ca
+	END
+	run -67 queue stat "$q.to"
+	[ "$(receive -q "$q" --until-empty -F '%s %{redelivered}\n' | xargs)" = '1 0 2 0 3 0' ]
+}
+
+@test "a key may begin with the letter of a refused option, and a command may have that option" {
+	queue declare "$q"
+	receive_logs_topic -q "$q" -W 1ms --until-empty a.b -news
+	emit_log_topic -- -news x
+	run -0 worker -q "$q" -c 1 -W 60 echo -n -j 2
+	[ "$output" = '-j 2' ]
+}
+
+@test "the TLS options of amqp-tools are ours" {
+	for names in --cacert=--tls-ca --cert=--tls-cert --key=--tls-key; do
+		run -64 send -u amqp://127.0.0.1:1 "${names%=*}" some.pem x
+		[[ $output == *"cannot use ${names#*=}"* ]]
 	done
-	(umask 077 && echo wrong >password)
-	run -77 send -q "$q" --pass password x
-}
-
-@test "former names are mentioned on a terminal only" {
-	run -0 worker -j 2 -n 1 --max-time 5 --cacert ca.pem --version
-	[ "$output" = "$(worker --version)" ]
-	run -0 on_terminal 'worker -j 2 --cacert ca.pem --version'
-	[[ $output == *'-j is now -P'*'--cacert is now --tls-ca'* ]]
-	run -0 on_terminal 'worker --tls-ca ca.pem --version'
-	[[ $output != *'is now'* ]]
 }
 
 @test "options may follow operands that are names" {
@@ -133,6 +160,8 @@ setup() {
 		send -s localhost|use --server
 		send --line-buffered|use --lines
 		receive --ssl|use an amqps:// URL
+		receive_logs_topic a.b -n5|use -c
+		worker -j 2 cat|use -P
 		worker -A cat|a worker acknowledges after its command
 		queue declare -q jobs|the queue's name is an operand
 		queue declare jobs -d|queues are durable without it
@@ -146,7 +175,7 @@ setup() {
 	refusal='a misplaced -u or --url would publish its password:'
 	refusal+=' put it before all other words, or put -- there to send it as text'
 	queue declare "$q"
-	for late in {-u,-vu,--url,--uri,--ur}" $url" {-u,-u=,-vu,--url=,--uri=}"$url" "--vhost x -u $url more" \
+	for late in {-u,-vu,--url,--uri}" $url" {-u,-u=,-vu,--url=,--uri=}"$url" "--vhost x -u $url more" \
 		"-u amqp://127.0.0.1:1,$url" "-u ${url/secret/a/b#%}" '-u amqps://127.0.0.1:1?password=secret'; do
 		read -ra words <<<"$late"
 		run -64 rmq send -q "$q" text "${words[@]}"

@@ -146,6 +146,14 @@ write() { # LINE...
 	run -64 send --context here --tls-ca ca.pem -q contexts x
 }
 
+@test "the keys cacert, cafile, tls-ca-file, cert and key are read" {
+	for key in cacert=--tls-ca cafile=--tls-ca tls-ca-file=--tls-ca cert=--tls-cert key=--tls-key; do
+		write "[here]" "url = $there" "${key%=*} = $PWD/some.pem"
+		run -64 send --context here -q contexts x
+		[[ $output == *"cannot use ${key#*=}"* ]]
+	done
+}
+
 @test "a port of --server is no other one" {
 	write "server = nowhere" "port = 1"
 	run -69 send --server 127.0.0.1:2 --connect-timeout 200ms x

@@ -78,9 +78,6 @@ drain() { receive -q "$1" --until-empty "${@:2}"; }
 	send -q "$q" -H to=amq.direct x
 	move --exchange-from to -r "$q" "$q"
 	[ "$(drain "$q.a")" = x ]
-	send -q "$q" y
-	move --exch amq.direct --routing "$q" "$q"
-	[ "$(drain "$q.a")" = y ]
 }
 
 @test "a value that cannot be a name stays" {

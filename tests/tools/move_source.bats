@@ -141,14 +141,6 @@ with pika.BlockingConnection(pika.URLParameters(os.environ["AMQP_URL"])) as conn
 	[ "$output" = "1 bytes to exchange 'shop' with key 'new'" ]
 }
 
-@test "--drop-expiration and --force are accepted" {
-	send -q "$q" --expiration 1h x
-	run -0 move --force --drop-expiration "$q" "$t"
-	[ -z "$output" ]
-	run -0 peer get-json "$t"
-	[[ $output != *expiration* ]]
-}
-
 @test "a stream is refused, whether empty or not" {
 	queue declare --queue-type stream "$q"
 	run -78 move --discard "$q"

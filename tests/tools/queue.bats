@@ -104,7 +104,6 @@ setup() {
 	[[ $output == "queue declare: cannot declare queue '$q': PRECONDITION_FAILED"*x-max-length* ]]
 	run -0 queue declare --if-missing --max-length 5 "$q"
 	run -0 queue declare --must-exist --max-length 5 "$q"
-	run -0 queue declare --declare=auto "$q"
 	[ -z "$output" ]
 }
 

@@ -162,8 +162,6 @@ consumers     billing-2, 127.0.0.1:60001, user app, prefetch 1
 	[[ $output == *"(NO_ROUTE; see 'rmq exchange route')"*"--queue: the queue's name is an operand"* ]]
 	run -64 on_terminal 'queue declare --queue x'
 	[[ $output == *"the queue's name is an operand"* ]]
-	queue declare --queue=quorum abbreviated
-	shows 'type quorum' abbreviated
 }
 
 # bats test_tags=slow

@@ -162,12 +162,6 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 	expect_status 0 recv
 }
 
-@test "-n is now -c" {
-	seq 3 | send -q "$q" -l
-	run -0 --separate-stderr receive -q "$q" -n 2
-	[ "$output" = $'1\n2' ]
-}
-
 # bats test_tags=timing
 @test "fewer than asked for is 1 and a line" {
 	send -q "$q" one

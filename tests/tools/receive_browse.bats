@@ -20,7 +20,7 @@ setup() {
 @test "an auto-delete queue survives" {
 	queue declare --auto-delete "$q"
 	seq 5 | send -q "$q" -l
-	receive -q "$q" --peek --force | cmp - <(seq 5)
+	receive -q "$q" --peek | cmp - <(seq 5)
 	[ "$(receive -q "$q" --peek -c 1)" = 1 ]
 	[ "$(receive -q "$q" --peek --filter body=4)" = 4 ]
 	receive -q "$q" --until-empty | cmp - <(seq 5)

@@ -150,8 +150,6 @@ spawn_looker() { # MESSAGES
 }
 
 @test "what does not go with it is 64" {
-	run -64 receive -q "$q" --force --until-empty
-	[ "$output" = 'receive: --force needs --peek (see receive --help)' ]
 	run -64 look -A
 	[ "$output" = 'receive: --no-ack and --peek exclude each other (see receive --help)' ]
 }

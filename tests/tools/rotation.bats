@@ -52,7 +52,7 @@ keeps() { receive -q "$queue" --until-empty | grep -x "$1"; } # BODY
 	put c d e
 	[ "$(receive -q "$queue" -c 1 -o -)" = c ]
 	[ "$(receive -q "$queue" -c 1 --output-file /dev/stdout)" = d ]
-	receive -q "$queue" -c 1 --output folder
+	receive -q "$queue" -c 1 --output-dir folder
 	[ "$(cat folder/*)" = e ]
 }
 

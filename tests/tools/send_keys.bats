@@ -156,13 +156,6 @@ arrived() { # KEY=BODY...
 	[ "$output" = 'kern.critical app kern critical 1, app user notice 2,cron.info app cron info 3,' ]
 }
 
-@test "--key and its abbreviations still mean --tls-key" {
-	for option in --k --ke --key; do
-		run -64 send -u amqp://127.0.0.1:1 -e "$q" "$option" : x
-		[[ $output == *'cannot use --tls-key'* ]]
-	done
-}
-
 @test "the first suspicious key gets a warning, and is sent as it is" {
 	local advice='-K does not read CSV, and sends each key as it is'
 	while IFS='|' read -r key mistake; do

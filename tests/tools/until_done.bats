@@ -68,8 +68,6 @@ cut_short() { # SIGNAL STATUS COMMAND...
 	[[ ${lines[-1]} == *'more messages; raise --prefetch to examine more' ]]
 	run -1 move --until-done -c 1 --discard "$q"
 	[ "${lines[0]}" = 'move: stopped by --count before it found the end of the queue' ]
-	receive -q "$q" --until -c 1
-	receive-logs -e amq.fanout -q "$q" --until- -c 1
 }
 
 @test "--until-done gives 1 for a stream that began at its end by default" {

@@ -26,7 +26,7 @@ fill_target() {
 
 @test "the target is declared before the first job, durable and without the worker's queue arguments" {
 	put a
-	run -0 stage --queue-type classic --arg x-max-length=9 --pass-url -- queue declare --declare=passive "$next"
+	run -0 stage --queue-type classic --arg x-max-length=9 --pass-url -- queue declare --must-exist "$next"
 	declare_queue "$next"
 }
 

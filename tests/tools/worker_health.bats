@@ -145,7 +145,7 @@ survives_outage() { # OPTION...
 	run -126 worker -q "$queue" --health-check ./runs ./job
 	run -64 worker -q "$queue" --health-check '' ./job
 	[[ $output == *'must not be empty'* ]]
-	[ "$(worker -q "$queue" --hea 5 -c 1 printenv AMQP_REDELIVERED)" = 0 ]
+	[ "$(worker -q "$queue" -c 1 printenv AMQP_REDELIVERED)" = 0 ]
 }
 
 # bats test_tags=slow

@@ -77,7 +77,7 @@ by_tag() { # FILE
 	done
 }
 
-@test "--tagstring: mistakes are named, and abbreviations still mean --tag" {
+@test "--tagstring: mistakes are named" {
 	run -64 worker -q "$queue" --tagstring %z cat
 	[[ $output == *'--tagstring=%z: unknown %z'* ]]
 	for format in '%s\n' '\0' %y; do
@@ -91,7 +91,7 @@ by_tag() { # FILE
 	for _ in 1 2; do send -q "$queue" --message-id m x; done
 	run -0 worker -q "$queue" -c 1 --tagstring {} cat
 	[ "${lines[0]}" = "worker: warning: --tagstring replaces {} only with '-I {}'; %s stands for the body" ]
-	[ "$(worker -q "$queue" -c 1 --ta -I {} echo {})" = $'m\tx' ]
+	[ "$(worker -q "$queue" -c 1 --tag -I {} echo {})" = $'m\tx' ]
 }
 
 # bats test_tags=slow

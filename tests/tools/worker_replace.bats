@@ -207,11 +207,6 @@ dead_letters() { # N JQ-FILTER
 	grep -q "(argument '-n'): not run: the body begins .*; replying with the error" server.err
 }
 
-@test "--repl still means --reply" {
-	run -64 worker -q "$queue" --repl
-	[[ $output == *'--reply needs a command'* ]]
-}
-
 @test "work-publish -0 warns once of names that -I would change, and sends them as they are" {
 	advice='which worker -I drops, so its command would get another name; let the command read standard input instead'
 	for row in 'Icon\r:ends in CR or LF' 'a\n:ends in CR or LF' '\xef\xbb\xbfa:starts with a byte order mark'; do

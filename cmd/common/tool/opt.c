@@ -1,20 +1,17 @@
 /* SPDX-License-Identifier: MIT */
-/* Parsing.  Long names are written in full, except as abbreviation.h allows. */
+/* Parsing.  Long names are written in full. */
 
 #include <ctype.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
-#include "tool/abbreviation.h"
 #include "tool/opt.h"
 #include "tool/opt_override.h"
 #include "tool/spelling.h"
 
 struct parser {
 	const struct opt *const	*groups;
-	const char		*command;
 	char			**next, **end;	/* the words that are not yet looked at */
 	struct opt_error	*error;
 	const char		*(*check_flag)(const char *letters, const char *next);
@@ -176,17 +173,6 @@ label(const struct opt *o)
 	return text;
 }
 
-/* Refuses another tool's option with a hint.  A former name works, and is mentioned only on a terminal. */
-static int
-redirect(struct parser *p, const struct opt *o, const char *name, size_t len)
-{
-	if (o->set == NULL)
-		return complain(p, "unknown option %.*s: %s", (int)len, name, o->ours);
-	if (p->error->warn != NULL && isatty(STDERR_FILENO))
-		p->error->warn("%.*s is now %s", (int)len, name, o->ours);
-	return 0;
-}
-
 static bool
 is_safety_option(const struct parser *p, const char *value)
 {
@@ -337,16 +323,8 @@ unknown(struct parser *p, const char *word, size_t len)
 	return complain(p, "unknown option %.*s, did you mean --%.*s?", (int)len, word, (int)guesslen, meant);
 }
 
-static const struct opt *
-resolve_long(const struct parser *p, const char *name, size_t len)
-{
-	if (p->command != NULL)
-		abbreviation_expand(p->command, &name, &len);
-	return find_long(p->groups, name, len);
-}
-
 const char *
-opt_peek_value(const struct opt_syntax *syntax, char key, char *argv[])
+opt_peek_value(const struct opt *const *groups, char key, char *argv[])
 {
 	const char *word = argv[0];
 	size_t len = strcspn(word, "=");
@@ -355,13 +333,13 @@ opt_peek_value(const struct opt_syntax *syntax, char key, char *argv[])
 	if (word[0] != '-')
 		return NULL;
 	if (word[1] == '-') {
-		o = resolve_long(&(struct parser){ syntax->groups, syntax->command }, word + 2, len - 2);
+		o = find_long(groups, word + 2, len - 2);
 		if (o == NULL || o->key != key)
 			return NULL;
 		return word[len] == '=' ? word + len + 1 : argv[1];
 	}
 	while (*++word != key)
-		if (*word == '\0' || (o = find_short(syntax->groups, *word)) == NULL || o->arg != NULL)
+		if (*word == '\0' || (o = find_short(groups, *word)) == NULL || o->arg != NULL)
 			return NULL;
 	return word[1] != '\0' ? word + 1 : argv[1];
 }
@@ -371,22 +349,19 @@ parse_long(struct parser *p, char *word)
 {
 	size_t len = strcspn(word, "=");
 	char *value = word[len] == '=' ? word + len + 1 : NULL;
-	const struct opt *o = resolve_long(p, word + 2, len - 2), *exact = find_long(p->groups, word + 2, len - 2);
+	const struct opt *o = find_long(p->groups, word + 2, len - 2);
 
 	if (o == NULL)
 		return unknown(p, word, len);
-	if (o->ours != NULL && redirect(p, o, word, len) == -1)
-		return -1;
+	if (o->ours != NULL)
+		return complain(p, "unknown option %.*s: %s", (int)len, word, o->ours);
 	if (o->arg == NULL && value != NULL)
 		return complain(p, "%.*s: takes no argument", (int)len, word);
 	if (o->arg != NULL && value == NULL)
 		value = take_value(p, o);
 	if (value == NULL && o->arg != NULL && *o->arg != '[')
 		return complain(p, "%s: needs an argument", word);
-	if (apply(p, o, true, value) == 0)
-		return 0;
-	/* An abbreviation that is also another tool's option was meant as the latter if the value does not fit. */
-	return exact != NULL && exact->set == NULL ? redirect(p, exact, word, len) : -1;
+	return apply(p, o, true, value);
 }
 
 static int
@@ -409,8 +384,8 @@ parse_short(struct parser *p, char *letters)
 		if (o == NULL)
 			return complain(p, "unknown option -%c", *letters);
 		letter[1] = *letters;
-		if (o->ours != NULL && redirect(p, o, letter, 2) == -1)
-			return -1;
+		if (o->ours != NULL)
+			return complain(p, "unknown option %s: %s", letter, o->ours);
 		if (o->arg == NULL) {
 			if (apply_short_flag(p, o, letters) == -1)
 				return -1;
@@ -443,7 +418,10 @@ is_operand(const struct parser *p, const char *word, bool after_operand)
 	if (!after_operand || word[1] == '-')
 		return false;
 	o = find_short(p->groups, word[1]);
-	return o == NULL || (o->set == NULL && word[2] != '\0');
+	if (o == NULL)
+		return true;
+	/* A refused letter can begin a name such as "-news", but "-n", "-n5" and "-n=5" are meant as options. */
+	return o->set == NULL && word[2] != '\0' && strchr("=0123456789", word[2]) == NULL;
 }
 
 /* Leaves p->next at the first operand.  Skipped operands are collected in the slots of words already parsed. */
@@ -470,7 +448,7 @@ parse(struct parser *p, bool permute)
 int
 opt_parse_command(const struct opt_syntax *syntax, int argc, char *argv[], struct opt_error *error)
 {
-	struct parser p = { syntax->groups, syntax->command, .next = argv + 1, .end = argv + argc, .error = error,
+	struct parser p = { syntax->groups, .next = argv + 1, .end = argv + argc, .error = error,
 	    .check_flag = syntax->check_flag };
 
 	error->no_memory = false;

@@ -16,10 +16,9 @@
  *
  * A group is such an array, ended by an empty entry.  An entry with nothing
  * but help is a heading.  An entry without help is parsed but never shown; one
- * with .ours is a name that people know from elsewhere or from before:
+ * with .ours is a name that people know from elsewhere, and is refused:
  *
  *		{ 0, "hostname", .ours = "use --server" },
- *		{ 'n', NULL, "N", opt_number, &count, .ours = "-c" },
  *
  * Only an argument named TEXT can be a safety option, such as --peek, in a word of its own.
  */
@@ -71,7 +70,7 @@ struct opt {	/* NOLINT(clang-analyzer-optin.performance.Padding): the order is t
 	bool		 hint_if_late;	/* among the operands, it gets that warning only on a terminal */
 	bool		 refuses_options;	/* "--" or an option can be its value only after "=" */
 	bool		 common;	/* --help shows it too, unless the program has brief_names */
-	const char	*ours;	/* its name now; without .set the option is refused, and this says what to do */
+	const char	*ours;	/* the option is refused, and this says what to do */
 };
 
 struct opt_list {
@@ -115,7 +114,6 @@ int	opt_parse(const struct opt *const *groups, int argc, char *argv[],
 
 struct opt_syntax {
 	const struct opt *const	*groups;
-	const char		*command;	/* selects the abbreviations: "send", "queue stat"; NULL: none */
 	bool			 permute;	/* options may follow operands, which are moved to the end of argv */
 	/* Sees each short flag with the rest of its word and the next word, or NULL.  Returns a hint to refuse it. */
 	const char		*(*check_flag)(const char *letters, const char *next);
@@ -143,7 +141,7 @@ const struct opt *opt_given_at(size_t index, const char **value);
 bool	opt_is_option(const struct opt *const *groups, const char *word);
 
 /* The value that argv[0], in any spelling, would give to the option with this letter, or NULL.  Sets nothing. */
-const char *opt_peek_value(const struct opt_syntax *syntax, char key, char *argv[]);
+const char *opt_peek_value(const struct opt *const *groups, char key, char *argv[]);
 
 /* The number of words that the option in argv[0] and its value take; 0 if it is none of these options. */
 int	opt_span(const struct opt *const *groups, int argc, char *argv[]);

@@ -369,7 +369,7 @@ static int
 parse(int argc, char *argv[])
 {
 	struct opt_error error = { .warn = tool_warn };
-	const struct opt_syntax syntax = { self.groups, command, self.tool->name_operands, check_flag };
+	const struct opt_syntax syntax = { self.groups, self.tool->name_operands, check_flag };
 	int first = opt_parse_command(&syntax, argc, argv, &error);
 
 	if (first == -1 && error.no_memory)
@@ -426,10 +426,8 @@ has_password(const char *urls)
 static void
 refuse_late_password(char *operands[])
 {
-	const struct opt_syntax syntax = { self.groups, command };
-
 	for (; *operands != NULL && strcmp(*operands, "--") != 0; operands++) {
-		const char *urls = opt_peek_value(&syntax, 'u', operands);
+		const char *urls = opt_peek_value(self.groups, 'u', operands);
 
 		if (urls != NULL && has_password(urls))
 			tool_usage("a misplaced -u or --url would publish its password: "

@@ -57,7 +57,6 @@ static const struct opt broker[] = {
 	{ 0, "type", "TYPE", opt_choice, &type, "declare it as TYPE (default: topic)", .choices = types },
 	{ 'C', NULL, NULL, opt_value, &chat, ".chat with 'people'", .value = 7 },
 	{ 'n', "quiet-number", "N", opt_number, &any, NULL },
-	{ 'a', "anything", "N", opt_number, &any, .ours = "--any" },
 	{ 0, "host|hostname", .ours = "use --url" },
 	{ 'm', NULL, .ours = "the message goes last" },
 	{ 0 }
@@ -428,16 +427,6 @@ help_in_short(void **state)
 }
 
 static void
-old_names_work(void **state)
-{
-	(void)state;
-	assert_int_equal(run("-a3", NULL), 2);
-	assert_int_equal(any, 3);
-	assert_int_equal(run("--any=1", "--anything=2", NULL), 3);
-	assert_int_equal(any, 2);
-}
-
-static void
 names_from_elsewhere(void **state)
 {
 	(void)state;
@@ -523,7 +512,6 @@ main(void)
 		cmocka_unit_test_setup_teardown(secrets_leave_the_arguments, reset, reset),
 		cmocka_unit_test_setup_teardown(help, reset, reset),
 		cmocka_unit_test_setup_teardown(help_in_short, reset, reset),
-		cmocka_unit_test_setup_teardown(old_names_work, reset, reset),
 		cmocka_unit_test_setup_teardown(names_from_elsewhere, reset, reset),
 		cmocka_unit_test_setup_teardown(manual, reset, reset),
 		cmocka_unit_test_setup_teardown(completion, reset, reset),
