@@ -43,19 +43,6 @@ read_line() { # OPTION...
 	await_depth 10 1 "$q.empty"
 }
 
-@test "a decimal time without a unit is seconds, or milliseconds if whole and large, with a warning" {
-	for row in 60.0:60000:1m 30.5:30500:30500ms 60000.0:60000:1m; do
-		IFS=: read -r given ms clear <<<"$row"
-		run -0 send -q "$q" --expiration "$given" x
-		[ "$output" = "send: warning: '$given' could mean seconds or milliseconds; it is taken as $clear, so write that" ]
-		[ "$(receive -q "$q" -c 1 -F %x)" = "$ms" ]
-	done
-	run -0 queue declare --message-ttl 2.5 "$q.ttl"
-	[[ $output == *'taken as 2500ms'* ]]
-	run -0 queue declare --message-ttl 2500 "$q.ttl"
-	[ -z "$output" ]
-}
-
 @test "--delay with --declare=none creates the delay queues, but not the destination" {
 	run -67 send -q "$q" --delay 1 --declare=none x
 	queue declare "$q"

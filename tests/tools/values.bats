@@ -41,7 +41,7 @@ sent() { # FORMAT OPTION...
 }
 
 @test "queue arguments get the values that another client declares" {
-	queue declare --message-ttl 60000.0 --expires 1w --max-length-bytes 1MB --arg 'x-max-length = 5' "$q"
+	queue declare --message-ttl 60000 --expires 1w --max-length-bytes 1MB --arg 'x-max-length = 5' "$q"
 	declare_queue "$q" '{"x-message-ttl":60000,"x-expires":604800000,"x-max-length-bytes":1000000,"x-max-length":5}'
 }
 

@@ -129,19 +129,9 @@ quantity_milliseconds(const char *text, int64_t *ms)
 
 	if (!is_bare_number(text, &term))
 		return quantity_duration(text, ms);
-	if (!multiply(&term, 1, ms))
-		return too_large;
-	if (quantity_is_bare_decimal(text) && (*ms < SECOND || strspn(term.fraction, "0") < term.fraction_len))
-		return quantity_duration(text, ms);
-	return NULL;
-}
-
-bool
-quantity_is_bare_decimal(const char *text)
-{
-	struct term term;
-
-	return is_bare_number(text, &term) && strchr(text, '.') != NULL;
+	if (strchr(text, '.') != NULL)
+		return quantity_require_unit(text);
+	return multiply(&term, 1, ms) ? NULL : too_large;
 }
 
 const char *

@@ -17,12 +17,8 @@
 
 /* Parses a duration such as 1.5, 500ms, 10min, 1h30m or 1w.  A number without a unit counts seconds. */
 const char *quantity_duration(const char *text, int64_t *ms);
-/*
- * Like quantity_duration(), but an integer without a unit counts milliseconds.  A number with a decimal point and no
- * unit, on which earlier releases disagree, counts seconds unless it is a whole number from 1000 up.
- */
+/* Like quantity_duration(), but an integer without a unit counts milliseconds, and a decimal needs a unit. */
 const char *quantity_milliseconds(const char *text, int64_t *ms);
-bool	quantity_is_bare_decimal(const char *text);	/* whether it is a number with a decimal point and no unit */
 /* Returns an error for a number without a unit, else NULL; for durations whose default unit differs between tools. */
 const char *quantity_require_unit(const char *text);
 /*

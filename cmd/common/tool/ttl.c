@@ -10,15 +10,9 @@ ttl_set(const struct opt *o, char *arg)
 {
 	const char *wrong = opt_milliseconds(o, arg);
 	int64_t ms = *(int64_t *)o->to;
-	char clear[32];
 
-	if (wrong == NULL && quantity_is_bare_decimal(arg)) {
-		quantity_format_duration(ms, clear, sizeof clear);
-		tool_warn("warning: '%s' could mean seconds or milliseconds; it is taken as %s, so write that",
-		    arg, clear);
-	} else if (wrong == NULL && ms > 0 && ms < 1000 && quantity_require_unit(arg) != NULL && tool_has_terminal()) {
+	if (wrong == NULL && ms > 0 && ms < 1000 && quantity_require_unit(arg) != NULL && tool_has_terminal())
 		tool_warn("warning: '%s' without a unit means milliseconds; write %dms, or %ds for seconds", arg,
 		    (int)ms, (int)ms);
-	}
 	return wrong;
 }

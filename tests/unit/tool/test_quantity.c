@@ -49,13 +49,9 @@ durations(void **state)
 	assert_value(quantity_duration, ".5", 500);
 	assert_value(quantity_duration, "0.0005h", 1800);
 	REFUSES(quantity_duration, "", ".", "h", "1h30", "1m1h", "1s1s", "1,5", "1:30", "-1", "1month", "99999999999w");
-	assert_value(quantity_milliseconds, "60000.0", 60000);
+	assert_value(quantity_milliseconds, "60000", 60000);
 	assert_value(quantity_milliseconds, "1.5s", 1500);
-	assert_value(quantity_milliseconds, "1.5", 1500);
-	assert_value(quantity_milliseconds, "999.0", 999000);
-	assert_value(quantity_milliseconds, "1000.", 1000);
-	assert_value(quantity_milliseconds, "1000.5", 1000500);
-	REFUSES(quantity_milliseconds, "9223372036854775808");
+	REFUSES(quantity_milliseconds, "1.5", "60000.0", "9223372036854775808");
 }
 
 static void
