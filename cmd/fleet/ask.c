@@ -122,8 +122,6 @@ answered(struct asking *a, const struct rmq_delivery *d)
 	if (!is_failing && !rmq_bytes_equal(p.correlation_id, rmq_bytes(a->id)))
 		return;
 	answer = json_loadb(d->body.data, d->body.len, 0, NULL);
-	if (json_is_object(answer) && json_object_get(answer, "health") == NULL)	/* before 0.11.0 */
-		json_object_set_new(answer, "health", json_string("unknown"));
 	if (json_is_object(answer))
 		json_array_append(is_failing ? a->failing : a->answers, answer);
 	json_decref(answer);

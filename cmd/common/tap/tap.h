@@ -31,8 +31,8 @@ struct tap {
 	bool		 named;		/* the user gave the exchange's name */
 	bool		 missing;	/* the exchange does not exist yet, and `type' is the default for a new one */
 	/*
-	 * An amq.* exchange without keys is treated like a fanout, as old scripts expect: the empty key is bound, and
-	 * bodies are printed without their routing key.
+	 * An amq.* exchange without keys is treated like a fanout: the empty key is bound, and bodies are printed
+	 * without their routing key.
 	 */
 	bool		 like_fanout;
 };
