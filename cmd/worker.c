@@ -174,9 +174,6 @@ main(int argc, char *argv[])
 		return tool_end(set_up_all(&w));
 	if (reply && *argv == NULL)
 		tool_usage("--reply needs a command");
-	if (pass_url && export_replaces_url())
-		tool_warn("warning: --pass-url gives commands this worker's connection, not the different one in "
-		    "AMQP_URL; unset AMQP_URL if that is what you want");
 	if (config.retry_limit == 0)
 		config.retry_limit = -1;
 	check_options();

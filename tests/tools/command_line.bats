@@ -92,7 +92,7 @@ setup() {
 		send -q $q --tls-ca-file ca.pem x|--cafile or --tls-ca-file: use --tls-ca
 	END
 	run -67 queue stat "$q.to"
-	[ "$(receive -q "$q" --until-empty -F '%s %{redelivered}\n' | xargs)" = '1 0 2 0 3 0' ]
+	[ "$(receive -q "$q" --until-empty -F '%s %d\n' | xargs)" = '1 0 2 0 3 0' ]
 }
 
 @test "a key may begin with the letter of a refused option, and a command may have that option" {

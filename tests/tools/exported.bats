@@ -48,13 +48,10 @@ spawn_tls() {
 	"$BATS_TEST_DIRNAME/exported.py" "$q" "$tls_port" "$([ -n "${RMQ_SOAK:-}" ] && echo 300 || echo 36)"
 }
 
-@test "--pass-url warns if it replaces an AMQP_URL that leads elsewhere" {
+@test "--pass-url replaces an AMQP_URL that leads elsewhere" {
 	url=$AMQP_URL
 	seq 3 | send -l -q "$q"
-	AMQP_URL=${url}_other run -0 worker -u "$url" -q "$q" -c 1 --pass-url -- printenv AMQP_URL
-	[ "${lines[0]}" = "worker: warning: --pass-url gives commands this worker's connection, not the different one in AMQP_URL; unset AMQP_URL if that is what you want" ]
-	[ "${lines[1]}" = "$url" ]
-	for inherited in "$url" ''; do
+	for inherited in "${url}_other" "$url" ''; do
 		AMQP_URL=$inherited run -0 worker -u "$url" -q "$q" -c 1 --pass-url -- printenv AMQP_URL
 		[ "$output" = "$url" ]
 	done

@@ -85,11 +85,8 @@ def check(queue, tls_port, number, seed):
     environment = {name: value for name, value in os.environ.items() if name not in VARIABLES} | variables
     done = subprocess.run([program, *arguments], env=environment, capture_output=True, text=True, check=False)
     case = seed, number, variables, Path("rmq-tools/config").read_text(), done
-    inherited = urlsplit(variables.get("AMQP_URL", ""))
-    replaced = (program == "worker" and "AMQP_URL" in variables
-                and (inherited.port, inherited.path, inherited.username) != (port, f"/{vhost}", user))
     assert done.returncode == 0 and f" port {port}," in done.stderr, case
-    assert done.stderr.count("warning") == done.stderr.count("warning: --pass-url") == replaced, case
+    assert "warning" not in done.stderr, case
     if program == "worker":
         assert subprocess.check_output(["receive", *direct, "-q", queue, "-c", "1", "-W", "60"], text=True) == \
             f"{number}\n", case

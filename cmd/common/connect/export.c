@@ -8,7 +8,6 @@
 #include "connect/connect.h"
 #include "connect/export.h"
 #include "connect/inherit.h"
-#include "connect/parent.h"
 #include "connect/urls.h"
 #include "tool/tool.h"
 
@@ -82,33 +81,6 @@ const struct environ_variable *
 export_connection(void)
 {
 	return variables_for(NULL);
-}
-
-static bool
-same_login(const struct rmq_uri *a, const struct rmq_uri *b)
-{
-	char first[PARENT_TEXT], second[PARENT_TEXT];
-
-	parent_describe(a, first);
-	parent_describe(b, second);
-	return strcmp(first, second) == 0 && rmq_bytes_equal(rmq_bytes(a->user), rmq_bytes(b->user));
-}
-
-bool
-export_replaces_url(void)
-{
-	struct rmq_error error = { 0 };
-	struct urls inherited = { 0 };
-	bool same;
-
-	if (connect_state()->is_variable || inherited_url == NULL || urls_variable() != urls_variables[0])
-		return false;
-	same = urls_add(&inherited, urls_trim(inherited_url), &error) && inherited.count > 0 &&
-	    same_login(inherited.uris, connect_state()->urls->uris);
-	for (size_t i = 0; i < inherited.count; i++)
-		rmq_uri_free(&inherited.uris[i]);
-	free(inherited.uris);
-	return !same;
 }
 
 char **

@@ -15,11 +15,6 @@ void	  export_keep_url(void);
  * current password, and are valid until the next call.  Exits with status 71 if memory runs out.
  */
 const struct environ_variable *export_connection(void);
-/*
- * Whether our connection has another broker, virtual host or user than the inherited AMQP_URL, which exporting
- * replaces.  Call it after connect_config().
- */
-bool	  export_replaces_url(void);
 
 /* Copies the environment, before connect_config() erases its passwords.  Exits with status 71 if memory runs out. */
 char	**export_copy(void);
