@@ -90,6 +90,10 @@ judge() {
 	diff <(seq 250) asked
 }
 
+@test "quotes group the words of --judge, as in receive" {
+	run -1 expect -W 60 --none -e "$x" --judge "grep -q 'an error'" -- send -e "$x" -r a an error
+}
+
 @test "--judge that cannot tell ends the test" {
 	with() { expect -W 60 -e "$x" --judge "$1" -- send -e "$x" -r a hello; }
 	judge j 'echo "no such rule" >&2; exit 2'

@@ -30,6 +30,7 @@ struct hooks_config {
 extern const struct opt opt_hooks[];		/* the options --judge, --transform and --command-timeout */
 extern const struct opt opt_hooks_of_move[];	/* the same, but --help shows --transform */
 const struct hooks_config *hooks_options(void);	/* returns the values of the options in opt_hooks */
+opt_set	hooks_set_command;	/* char **: the words of a command, in one allocation */
 
 enum hooks_outcome { HOOKS_SELECTED, HOOKS_SKIPPED, HOOKS_FAILED };
 

@@ -10,16 +10,14 @@
 #include "match/hooks.h"
 #include "match/memory.h"
 
-static opt_set set_command;
-
 static const char blanks[] = " \t\r\n";
 static struct hooks_config config = { .timeout_ms = 30000 };
 
 #define HOOKS(transform_is_common) \
 	{ .help = "Commands that select or transform" }, \
-	{ 0, "judge", "COMMAND", set_command, &config.judge, \
+	{ 0, "judge", "COMMAND", hooks_set_command, &config.judge, \
 	    "only messages for which COMMAND, given the body, exits with 0; status 1 excludes a message" }, \
-	{ 0, "transform", "COMMAND", set_command, &config.transform, "pipe each body through COMMAND", \
+	{ 0, "transform", "COMMAND", hooks_set_command, &config.transform, "pipe each body through COMMAND", \
 	    .common = (transform_is_common) }, \
 	{ 0, "command-timeout", "SECS", opt_seconds, &config.timeout_ms, \
 	    "time limit for one run of --judge or --transform (default: 30)", .min = 1, .max = INT64_MAX }
@@ -56,8 +54,8 @@ read_word(char **cursor, char **word)
 }
 
 /* Splits an option's argument into an argv.  The pointers and the words share one allocation. */
-static const char *
-set_command(const struct opt *o, char *arg)
+const char *
+hooks_set_command(const struct opt *o, char *arg)
 {
 	size_t size = strlen(arg) + 1, slots = size / 2 + 1, count = 0;
 	char ***to = o->to, **argv = match_allocated(calloc(1, slots * sizeof *argv + size));
