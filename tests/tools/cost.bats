@@ -122,7 +122,7 @@ receive_lines() { # COUNTER N OPTION...
 @test "CPU time and memory of unanchored patterns on long lines" {
 	cd "$BATS_TEST_TMPDIR"
 	random_bytes 600000 | xxd -p | tr -d '\n' | fold -w 4000 >hex
-	for pattern in '\S+ \S+ (ERROR|INFO)' '^x|(?<id>\w{2,}) ERROR' '\d.*x)' '\S+ \w{32}' \
+	for pattern in '\S+ \S+ (ERROR|INFO)' '^x|(?<id>\w{2,}) ERROR' '\d.*x' '\S+ \w{32}' \
 		'\d{4}.{20}ERROR' '\d{4}.{20}ERROR.*' '\d+.{20}ERROR' '\d{4}.{20}ERROR|(\S+) INFO' \
 		'\d{4}.{10}.{10}ERROR\s+' '\d+.{12,60}ERROR' '\w+ ?.*x\d{1,20}' '\d.*x.{12,60}y' '\d\w*x\d{12,60}' \
 		'(\S+) ([0-9a-f]{32}) ERROR' '(\w{2,}|\S+) .{20}ERROR' '\s*(\S+) .{20}ERROR' '\d\S+ .{10,20}ERROR' \

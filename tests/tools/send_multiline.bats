@@ -41,9 +41,10 @@ start_piped() { # OPTION...
 	done
 }
 
-@test "patterns may have Fluentd's slashes, Perl's groups, hex escapes and lazy counts" {
+@test "patterns may have Perl's groups, hex escapes and lazy counts" {
 	printf '1 a\n\tb\n22 /api/\n api\n' >input
-	for pattern in '/^\d+ /' '/^(?<time>\d+) (?<message>.*)/' '(?P<n>\d+)(?: |$)' '^[\x30-\x39]' '^\d{1,4}?' /api/; do
+	for pattern in '^(?<time>\d+) (?<message>.*)' '(?i)^\d+\b' '(?P<n>\d+)(?: |$)' \
+		'^[\x30-\x39]' '^\d{1,4}?' /api/; do
 		run -0 send -q "$q" -l --multiline "$pattern" -f input
 		[ -z "$output" ]
 		has_messages '1 a\n\tb' '22 /api/\n api'
@@ -62,20 +63,9 @@ start_piped() { # OPTION...
 		send --multiline x -l -e amq.topic -K :|--key-delimiter cannot be combined with --multiline
 		emit_log_topic --multiline x -l --prio-prefix|--multiline cannot be combined with --prio-prefix
 		send -l --multiline ''|cannot use the pattern of --multiline: it is empty
-		send -l --multiline '(a'|cannot use the pattern of --multiline:
-		send -l --multiline '\bx'|cannot use the pattern of --multiline: a backslash must precede punctuation, d, s, w, t or xHH, or outside brackets D, S or W
-		send -l --multiline '[\S]'|cannot use the pattern of --multiline: a backslash must precede
-		send -l --multiline '[a'|cannot use the pattern of --multiline: a [ is not closed
-		send -l --multiline '[z-a]'|cannot use the pattern of --multiline: a range in brackets is invalid
-		send -l --multiline '[[:date:]]'|cannot use the pattern of --multiline: unknown character class
-		send -l --multiline '(?=a)'|cannot use the pattern of --multiline: (? must begin (?:...), (?<name>...) or (?P<name>...); there are no flags or lookarounds
+		send -l --multiline '(a'|cannot use the pattern of --multiline: missing closing parenthesis, at offset 2
+		send -l --multiline '/^a/'|cannot use the pattern of --multiline: leave out the slashes around it
 	END
-	for pattern in '(?i)a' 'a{2,1}' \\ '\1' '\n' '\T' '\ä' '[\D]' '[' '[^' '[]' '[a-' '[\]' '[a-\d]' '[[:alpha]' \
-		'[[.ab.]]' '[[.' '\x' '\x4' '\x{41}' '(?' '(?P' '(?<a' '(?<>a)' '(?<=a>)' '(?<!a>)' \
-		'(?P=a)' '*a' 'a|+' 'a{1,'; do
-		run -64 send -l --multiline "$pattern" </dev/null
-		[[ $output == 'send: cannot use the pattern of --multiline: '* ]]
-	done
 }
 
 @test "a message ends two seconds after its first line, without a half-written line" {
@@ -240,11 +230,19 @@ start_piped() { # OPTION...
 	done
 }
 
-@test "the groups of a pattern can be nested 1000 deep" {
-	nested() { printf '%*s' "$1" '' | tr ' ' '(' && printf 'a%*s' "$1" '' | tr ' ' ')'; } # DEPTH
-	send -l --multiline "$(nested 1000)" </dev/null
-	for depth in 1001 30000; do
-		run -64 send -l --multiline "^$(nested "$depth")" </dev/null
-		[[ $output == *'its groups are nested more than 1000 deep'* ]]
+@test "a repeated group can span a line of 4 KiB" {
+	printf '%04095d!\n%04096d\n' 0 0 0 0 >input
+	for pattern in '^(\d|x)*!' '^(?:(a)|(b)|((\d))| )+?!'; do
+		run -0 send -q "$q" -l --multiline "$pattern" -f input
+		[ -z "$output" ]
+		[ "$(receive -q "$q" --until-empty -F '%S\n' | xargs)" = '8193 8193' ]
 	done
+}
+
+@test "a line on which PCRE2 gives up begins a message, with one warning" {
+	hard='aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa!'
+	printf '%s\n' first - "$hard" - "$hard" >input
+	run -0 send -q "$q" -l --multiline '^(\w+\s?)+$' -f input
+	[[ $output == 'send: warning: the pattern of --multiline cannot be tested on a line (match limit exceeded), so each such line begins a message; simplify the pattern' ]]
+	has_messages 'first\n-' "$hard\n-" "$hard"
 }
