@@ -114,14 +114,6 @@ is_undecided() { # PROBLEM
 	is_undecided 'compressed, but truncated or damaged' < <(pack zlib 4 <<<"$prod" | head -c -1)
 }
 
-@test "without zlib a compressed body is undecided" {
-	cc -shared -x c -o libz.so.1 /dev/null || skip "no C compiler"
-	ldd "$(command -v move)" | grep -q libc || skip "a static program"
-	gzip <<<"$test" | add gzip
-	LD_LIBRARY_PATH=$PWD run -0 move --discard --filter 'body!~*prod*' "$q"
-	[[ $output == *'the body is compressed, and zlib cannot be loaded'*'discarded 0 messages'* ]]
-}
-
 @test "a body is read up to 16 MiB" {
 	{ head -c $((16 * 1024 * 1024 - 5)) /dev/zero && printf präd; } >full
 	gzip -1 <full | add largest

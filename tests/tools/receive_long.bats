@@ -139,14 +139,6 @@ make_dead_letter() {
 	[[ $(encoded gzip <large) == *$' data, not decompressed: more than 128 MiB\n  0000  1f 8b'* ]]
 }
 
-@test "without zlib a compressed body is dumped" {
-	cc -shared -x c -o libz.so.1 /dev/null || skip "no C compiler"
-	ldd "$(command -v receive)" | grep -q libc || skip "a static program"
-	echo x | gzip | send -q "$q" --content-encoding gzip -
-	LD_LIBRARY_PATH=$PWD run -0 receive -q "$q" -c 1 --long
-	[[ $output == *$', not decompressed: cannot load zlib\n  0000  1f 8b'* ]]
-}
-
 @test "untrusted text is escaped also in a pipe, and cannot imitate a row" {
 	evil=$'a long text \e[2J\xe2\x80\xae\rb\ndied        forged'
 	send -q "$q" --message-id "$evil" --message-type "$evil" -H "h=$evil" -H $'\e[2J\nname=v' "$evil"

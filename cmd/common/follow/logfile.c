@@ -9,11 +9,11 @@
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
+#include <zlib.h>
 
 #include "follow/logfile.h"
 #include "tool/compression.h"
 #include "tool/disk.h"
-#include "tool/gzip.h"
 
 enum { BLOCK = 16 * 1024, BLOCKS_PER_TRY = 64, COMPARED_BYTES = 1 << 20 };
 
@@ -221,7 +221,7 @@ start_stream(struct logfile *file)
 		fd = lseek(file->fd, 0, SEEK_SET) == -1 ? -1 : fcntl(file->fd, F_DUPFD_CLOEXEC, 0);
 	if (fd == -1)
 		return false;
-	if ((file->stream = gzip_api()->open(fd, "rb")) == NULL) {
+	if ((file->stream = gzdopen(fd, "rb")) == NULL) {
 		close(fd);
 		errno = ENOMEM;
 	}
@@ -231,10 +231,10 @@ start_stream(struct logfile *file)
 static ssize_t
 read_stream(struct logfile *file, void *buffer, size_t len)
 {
-	int n = gzip_api()->read(file->stream, buffer, (unsigned)len), code;
+	int n = gzread(file->stream, buffer, (unsigned)len), code;
 
 	/* The error is saved at once, because zlib 1.3.2 reports a truncated file only until the next read. */
-	gzip_api()->error(file->stream, &code);
+	gzerror(file->stream, &code);
 	if (code == Z_ERRNO && file->stream_error != Z_ERRNO)
 		file->stream_errno = errno;
 	if (code != Z_OK)
@@ -313,7 +313,7 @@ void
 logfile_end_stream(struct logfile *file)
 {
 	if (file->stream != NULL)
-		gzip_api()->close(file->stream);
+		gzclose(file->stream);
 	file->stream = NULL;
 	file->stream_offset = 0;
 	file->stream_error = Z_OK;

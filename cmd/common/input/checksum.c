@@ -4,16 +4,16 @@
 #include <sys/param.h>
 
 #include <unistd.h>
+#include <zlib.h>
 
 #include "input/checksum.h"
-#include "tool/gzip.h"
 
 enum { BLOCK = 32 * 1024 };
 
 void
 checksum_add(struct checksum *sum, struct rmq_bytes bytes)
 {
-	sum->crc = (uint32_t)gzip_api()->crc(sum->crc, bytes.data, (unsigned)bytes.len);
+	sum->crc = (uint32_t)crc32(sum->crc, bytes.data, (unsigned)bytes.len);
 	sum->len += bytes.len;
 }
 

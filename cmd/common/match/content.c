@@ -55,7 +55,6 @@ decompress(struct content *content, struct rmq_bytes body)
 		[GZIP_DAMAGED] = "compressed, but truncated or damaged",
 		[GZIP_TOO_LARGE] = "compressed, and holds more than 16 MiB",
 		[GZIP_NO_MEMORY] = "compressed, and the program is out of memory",
-		[GZIP_NO_LIBRARY] = "compressed, and zlib cannot be loaded",
 	};
 	struct rmq_buffer *storage = &content->storage;
 	enum gzip_result result = GZIP_NO_MEMORY;
