@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* exchange list: the exchanges of a virtual host and their bindings, from the management API */
 
-#include <fnmatch.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -11,7 +10,7 @@
 #include "management/api.h"
 #include "management/text.h"
 #include "order/order.h"
-#include "tool/escape.h"
+#include "tool/glob.h"
 #include "tool/tool.h"
 
 static bool json;
@@ -59,13 +58,12 @@ exchange_list(char **operands)
 	bool terminal = isatty(STDOUT_FILENO);
 	json_t *exchanges, *exchange, *expanded = text_check(json_object()), *selected = text_check(json_object());
 
-	escape_locale();
 	api_open(order_deadline());
 	exchanges = routes_fetch(false);
 	if (terminal && !json)
 		routes_add_policies(exchanges);
 	json_object_foreach(exchanges, name, exchange)
-		if (glob == NULL || fnmatch(glob, name, 0) == 0)
+		if (glob == NULL || glob_matches(rmq_bytes(name), glob))
 			text_set(selected, name, json_incref(exchange));
 	routes_add_bindings(exchanges, text_check(json_copy(selected)), terminal && !json);
 	json_object_foreach(selected, name, exchange) {

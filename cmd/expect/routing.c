@@ -4,10 +4,10 @@
 #include <string.h>
 
 #include "expect/routing.h"
-#include "match/glob.h"
 #include "message/binding_key.h"
 #include "message/name.h"
 #include "message/topic.h"
+#include "tool/glob.h"
 
 enum routing
 routing_of_type(const char *type)

@@ -19,6 +19,14 @@ setup() {
 
 peek() { receive --peek -q "$q" "$@"; }
 
+@test "an invalid glob is refused, as its negation would select every message" {
+	send -q "$q" '[main-1] started'
+	run -64 move --discard --filter 'body!~[main-1]*' "$q"
+	[[ $output == *'not a valid glob (range out of order in character class); write \[ for a literal bracket'* ]]
+	[ "$(peek --filter 'body~\[main-1]*')" = '[main-1] started' ]
+	[ "$(depth "$q")" -eq 2 ]
+}
+
 @test "move --discard deletes only what the filter selects" {
 	move --discard --filter 'region != eu' "$q"
 	move --discard --filter 'body!~*c17*' "$q"

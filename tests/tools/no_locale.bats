@@ -69,3 +69,14 @@ teardown() { end_spawned; }
 	await 20 eval 'fleet -c 1 "$q" list >list 2>&1'
 	grep -q büro list
 }
+
+@test "a glob matches UTF-8 characters" {
+	send -q "$q" -H größe=1 -H other=2 Köln
+	[ "$(receive -q "$q" --peek --filter 'body~K?ln')" = Köln ]
+	move --discard --filter 'body!~K[äö]ln' "$q"
+	queue declare "$q.to"
+	move --unset 'gr??e' "$q" "$q.to"
+	[ "$(receive -q "$q.to" -c 1 -F '%s %h')" = 'Köln {"other":"2"}' ]
+	spawn w worker --fleet "$q" -q "$q.büro" true
+	await 20 fleet -c 1 --select 'queue=*.b?ro' "$q" list
+}

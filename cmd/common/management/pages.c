@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 /* See pages.h. */
 
-#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "management/api.h"
 #include "management/pages.h"
 #include "management/text.h"
-#include "tool/escape.h"
+#include "tool/glob.h"
 #include "tool/tool.h"
 
 enum { ROWS_PER_PAGE = 500, MAX_PAGES = 2000, MAX_PASSES = 3 };
@@ -44,7 +43,7 @@ is_wanted(const struct listing *l, const char *name)
 {
 	if (l->name != NULL && strcmp(l->name, name) == 0)
 		return true;
-	return l->glob != NULL ? fnmatch(l->glob, name, 0) == 0 : l->name == NULL;
+	return l->glob != NULL ? glob_matches(rmq_bytes(name), l->glob) : l->name == NULL;
 }
 
 static void
@@ -134,8 +133,6 @@ check_vhost(void)
 static json_t *
 fetch(struct listing l)
 {
-	if (l.glob != NULL)
-		escape_locale();
 	l.rows = text_check(json_object());
 	for (int pass = 1; !read_pages(&l); pass++) {
 		if (pass == MAX_PASSES) {

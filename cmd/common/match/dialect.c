@@ -7,11 +7,11 @@
 
 #include "match/compare.h"
 #include "match/dialect.h"
-#include "match/glob.h"
 #include "match/memory.h"
 #include "message/topic.h"
 #include "tool/cmdline.h"
 #include "tool/encoding.h"
+#include "tool/glob.h"
 
 typedef bool reading(const struct condition *c, const struct selector_value *value, struct rmq_buffer *spelling);
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* See field.h. */
 
-#include <fnmatch.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -9,6 +8,7 @@
 #include "message/field.h"
 #include "message/name.h"
 #include "message/origin.h"
+#include "tool/glob.h"
 
 /* From EXCHANGE on they belong to the delivery. */
 enum kind { TEXT, PRIORITY, DELIVERY_MODE, TIMESTAMP, EXCHANGE, ROUTING_KEY, REDELIVERED };
@@ -183,7 +183,7 @@ remove_headers(struct rmq_table *headers, const char *pattern)
 		if (i >= rmq_table_count(headers))
 			continue;
 		snprintf(name, sizeof name, "%.*s", RMQ_TEXT(rmq_table_name(headers, i)));
-		if (fnmatch(pattern, name, 0) == 0)
+		if (glob_matches(rmq_bytes(name), pattern))
 			rmq_table_remove(headers, name);
 	}
 }

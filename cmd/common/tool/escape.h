@@ -14,6 +14,6 @@
 char	*escape(const void *bytes, size_t len);
 /* Outside a terminal, printable UTF-8 also stays where the locale lacks it, as under cron. */
 char	*escape_for(bool terminal, const void *bytes, size_t len);
-void	escape_locale(void);	/* from now on characters are the user's, for fnmatch(3) as well */
+void	escape_locale(void);	/* from now on characters are the user's */
 
 #endif

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /* See request.h. */
-#include <fnmatch.h>
 #include <jansson.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "fleet/request/request.h"
 #include "message/name.h"
+#include "tool/glob.h"
 
 #define PREFIX "fleet."
 enum { LONGEST_FLEET = NAME_BYTES - (sizeof PREFIX - 1), LONGEST_PATTERN = 300 };
@@ -107,13 +107,13 @@ is_like(const json_t *value, const char *pattern)
 	json_t *item;
 
 	if (json_is_string(value))
-		return fnmatch(pattern, json_string_value(value), 0) == 0;
+		return glob_matches_once(rmq_bytes(json_string_value(value)), pattern);
 	if (json_is_integer(value)) {
 		snprintf(number, sizeof number, "%" JSON_INTEGER_FORMAT, json_integer_value(value));
-		return fnmatch(pattern, number, 0) == 0;
+		return glob_matches_once(rmq_bytes(number), pattern);
 	}
 	json_array_foreach(value, i, item)
-		if (json_is_string(item) && fnmatch(pattern, json_string_value(item), 0) == 0)
+		if (json_is_string(item) && glob_matches_once(rmq_bytes(json_string_value(item)), pattern))
 			return true;
 	return false;
 }
