@@ -328,6 +328,15 @@ is_untrusted(long verdict)
 	    verdict == X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT || verdict == X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE;
 }
 
+/* OpenSSL 3.6 adds "or the system clock is incorrect", which likely_cause() would repeat. */
+static const char *
+verdict_text(long verdict)
+{
+	if (verdict == X509_V_ERR_CERT_NOT_YET_VALID)
+		return "certificate is not yet valid";
+	return X509_verify_cert_error_string(verdict);
+}
+
 static const char *
 likely_cause(long verdict)
 {
@@ -344,7 +353,7 @@ fail_in_tls(struct tls *t, struct rmq_error *e)
 	const char *why = reason(), *alert = strstr(why, "alert ");
 
 	if (SSL_get_verify_mode(t->ssl) != SSL_VERIFY_NONE && verdict != X509_V_OK)
-		rmq_fail(e, RMQ_PROTOCOL, 0, "cannot verify %s: %s%s", t->name, X509_verify_cert_error_string(verdict),
+		rmq_fail(e, RMQ_PROTOCOL, 0, "cannot verify %s: %s%s", t->name, verdict_text(verdict),
 		    likely_cause(verdict));
 	else if (ERR_GET_REASON(ERR_peek_error()) == SSL_R_WRONG_VERSION_NUMBER && !SSL_is_init_finished(t->ssl))
 		rmq_fail(e, RMQ_PROTOCOL, 0, "the server does not speak TLS; check the port, or use an amqp:// URL");

@@ -31,7 +31,7 @@ in_1970() { ASAN_OPTIONS=$ASAN_OPTIONS:verify_asan_link_order=0 LD_PRELOAD=$BATS
 	await_log 'listening on' front.err
 	address=localhost:$(sed -n '/listening on/{s/.*://p;q}' front.err)
 	run -76 in_1970 send -u "amqps://me:pw@$address" --tls-ca tls/ca.pem -q q x
-	[[ $output == *$cause ]]
+	[[ $output == *": certificate is not yet valid; this machine's clock is probably wrong" ]]
 	no_proxy='*' run -76 in_1970 queue list -u "amqps://me:pw@$address" --tls-ca tls/ca.pem \
 		--management-url "https://$address"
 	[[ $output == *$cause ]]
