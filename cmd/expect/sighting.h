@@ -22,8 +22,6 @@ bool	sighting_is_undecided(const struct sighting *sighting, const struct traits 
 char	*sighting_explain(const struct sighting *sighting, const struct traits *traits);	/* why; to be freed */
 /* The differences; of no message, what is expected. */
 void	sighting_print(const struct sighting *, const struct traits *, FILE *);
-/* Warns once if the message would match with the patterns as they were evidently meant; see match/dialect.h. */
-void	sighting_warn_of_dialect(const struct sighting *sighting, const struct traits *traits);
 /* Warns once if the body may hide a match, and nothing else rules the message out. */
 void	sighting_warn_of_unreadable(const struct sighting *sighting, const struct traits *traits);
 void	sighting_free(struct sighting *, const struct traits *);

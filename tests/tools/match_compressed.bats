@@ -50,8 +50,6 @@ add_readable() {
 	run -0 move --discard --until-done --filter 'body!~*prod*' "$q"
 	[[ $output == 'move: discarded 1 message'* ]]
 	[ "$(types)" = 'plain gzip zlib members' ]
-	run -0 move --discard --filter 'body!~^prod' "$q"
-	[[ $output == *"only as a regular expression"*'discarded 0 messages'* ]]
 	run -0 move --discard --filter 'body~*prod*' "$q"
 	[ "$(depth "$q")" = 0 ]
 }

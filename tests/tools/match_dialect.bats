@@ -16,82 +16,62 @@ setup() {
 
 publish() { send -e amq.topic --message-type "$1" -r "$@"; } # KEY BODY
 
-@test "move --discard keeps what a pattern of another dialect would spare, and so does the spelling that it suggests" {
-	local filter advice
+@test "move --discard refuses a negated value in another notation, and its advice deletes only what was meant" {
+	local filter advice instead
 	publish order.new 'order 17'
-	while read -r filter advice; do
+	while IFS=';' read -r filter advice instead; do
 		publish spam.new spam
-		run -0 move --discard --filter "$filter" "$q"
-		[[ $output == *"only as "*"$advice, or put a literal value in double quotes"* ]]
-		run -0 eval "move --discard ${advice#*; use } $q"
-		[[ $output != *warning* ]]
+		run -64 move --discard --filter "$filter" "$q"
+		echo "$filter: $output"
+		[[ ${#lines[@]} == 1 && $output == *'could delete every message, because '*"$advice"* ]]
+		[ "$(depth "$q")" -eq 2 ]
+		run -0 eval "move --discard $instead $q"
+		[[ $output == 'move: discarded 1 message'* ]]
 		[ "$(receive -q "$q" --peek)" = 'order 17' ]
 	done <<-'END'
-		body!~^order a regular expression or topic pattern; use --filter 'body!~order*'
-		!body~17$ --filter 'body!~*17'
-		body!~order.* --filter 'body!~*order*'
-		body!~order|invoice --filter 'body!~*order*' --filter 'body!~*invoice*'
-		routing-key!~order.# --filter 'routing-key!~order' --filter 'routing-key!~order.*'
-		routing-key!=order.* --filter 'routing-key!~order.*'
-		type!~.*order.* --filter 'type!~*order*'
-		body!~(?i)^ORD --filter 'body!~[Oo][Rr][Dd]*'
-		body!~*order*|*invoice* a list of globs; use --filter 'body!~*order*' --filter 'body!~*invoice*'
-		type!=order* a glob; use --filter 'type!~order*'
-		type!=invoice,order.new a list; use --filter 'type!=invoice' --filter 'type!=order.new'
-		type!={invoice,order*} a list; use --filter 'type!=invoice' --filter 'type!~order*'
+		body!~^order;looks like a regular expression: write a glob for the whole field;--filter 'body!~order*'
+		!body~17$;write a glob;--filter '!body~*17'
+		routing-key!~order.#;looks like a topic pattern: write a glob after ~;--filter 'routing-key!~order.*'
+		type!=order*;looks like a glob: write ~ for =;--filter 'type!~order*'
+		type!=invoice,order.new;looks like a list: give one --filter for each;--filter type!=invoice --filter type!=order.new
+		body!~*order*|*invoice*;give one --filter for each;--filter 'body!~*order*' --filter 'body!~*invoice*'
 	END
 }
 
-@test "a regular expression that selects nothing gets one warning, if a message would have matched as meant" {
-	local option spelling
-	printf '%s\n' 17 18 21 | send -l -q "$q"
-	while read -r option spelling; do
-		run -0 move "$option" -e amq.direct "$q"
-		[[ $output == *"nothing was selected, because 'body' matches '"*"; use --filter '$spelling'" ]]
-		[ "${#lines[@]}" -eq 1 ]
-	done <<-'END'
-		--grep=^1 body~1*
-		--filter=body~^1 body~1*
-		--grep=1.*8 body~*1*8*
-		--grep=^\d+ body~[0-9]*
-	END
-	run -0 move --discard --filter 'body~^1' "$q"
-	[[ $output == *"use --filter 'body~1*', first with --dry-run"* ]]
-	run -0 receive -q "$q" --peek --grep '^1'
-	[[ $output == *"use --filter 'body~1*'" ]]
-	[ -z "$(receive -q "$q" --peek --grep '^3' 2>&1)" ]
-	[ -z "$(receive -q "$q" --peek --grep '^1' --grep 2 2>&1)" ]
-	send -q "$q" 'x^1'
-	[ "$(receive -q "$q" --peek --grep '^1' 2>&1)" = 'x^1' ]
-	send -q "$q" -H event=order-new x
-	run -0 receive -q "$q" --peek --filter 'event~ord.*new'
-	[[ $output == *"use --filter 'event~*ord*new*'" ]]
-	[ -z "$(receive -q "$q" --peek --filter 'event~order.*' 2>&1)" ]
+@test "the refusal does not depend on the queue, and holds for a dry run" {
+	run -64 move --discard --filter 'type!=a,b' "$q"
+	run -64 move --discard --dry-run --filter 'type!=a,b' "$q"
+	run -64 move --discard --filter 'type!=a,b' "$q.missing"
 }
 
-@test "a search that selects nothing warns for every reading, and is otherwise silent" {
-	local option kind
-	publish order.new 'an error'
-	while IFS=: read -r option kind; do
+@test "a list in a JSON body is compared with :json" {
+	printf '%s\n' '{"tags":["a","b"]}' '{"tags":["c"]}' | send -l -q "$q"
+	run -64 move --discard --filter '.tags!=["a","b"]' "$q"
+	[[ $output == *'give one --filter for each value, or write NAME:json to compare a JSON list'* ]]
+	move --discard --filter '.tags:json!=["a","b"]' "$q"
+	[ "$(receive -q "$q" --until-empty)" = '{"tags":["a","b"]}' ]
+}
+
+@test "a search that selects nothing warns of such a value, and never advises more filters" {
+	local option advice
+	[ -z "$(receive -q "$q" --peek --grep 'error|fail' 2>&1)" ]
+	publish order.new 'an error, x^1'
+	while IFS=';' read -r option advice; do
 		run -0 receive -q "$q" --peek "$option"
-		if [ -n "$kind" ]; then
-			[[ $output == *"nothing was selected, because "*" only as $kind"* ]]
-		else
-			[ -z "$output" ]
-		fi
+		echo "$option: $output"
+		[[ ${#lines[@]} == 1 && $output == "receive: warning: nothing matched, and "*"$advice"* ]]
 	done <<-'END'
-		--grep=error|fail:a regular expression
-		--grep=error$:a regular expression
-		--grep=(?i)ERROR:a regular expression
-		--filter=routing-key=order.#:a regular expression or topic pattern
-		--filter=type~order*|invoice*:a list of globs
-		--filter=type=order*:a glob
-		--filter=type=order.new or invoice:a list; use --filter type=order.new, and in another run --filter type=invoice
-		--grep=fatal|fail:
-		--grep=error,fail:
-		--filter=type=invoice,refund:
-		--filter=type="order.new,invoice":
+		--grep=error|fail;'error|fail' looks like a list: make one run for each value, or use --judge
+		--filter=type=order.new,invoice;make one run for each value
+		--grep=error$;looks like a regular expression: write a glob for the whole field, as in --filter 'body~*TEXT*'
+		--filter=routing-key=order.#;looks like a topic pattern
+		--filter=type=order*;looks like a glob: write ~ for =
 	END
+	for option in --grep=error,fail '--grep=*' '--filter=type="order.new,invoice"'; do
+		[ -z "$(receive -q "$q" --peek "$option" 2>&1)" ]
+	done
+	send -q "$q" '^1'
+	[ "$(receive -q "$q" --peek --grep '^1' 2>&1)" = $'an error, x^1\n^1' ]
 }
 
 @test "inner quotes turn the check off, and a move that deletes nothing has none" {
@@ -106,11 +86,13 @@ publish() { send -e amq.topic --message-type "$1" -r "$@"; } # KEY BODY
 }
 
 # bats test_tags=slow
-@test "expect --none passes, but warns once if the whole message would have matched as meant" {
+@test "expect --none passes, but warns of such a value" {
 	need_steady_broker
-	local none=(expect -e amq.topic --none -W 3 --grep 'ERROR|FATAL') log=(send -e amq.topic -r app -H host=a -l)
-	run -0 "${none[@]}" -- "${log[@]}" <<<$'ERROR boom\nFATAL'
-	[ "$output" = "expect: warning: ignoring messages in which 'body' matches 'ERROR|FATAL' only as a regular expression or topic pattern; use --filter 'body~*ERROR*', and in another run --filter 'body~*FATAL*'" ]
-	run -0 "${none[@]}" -H host=b -- "${log[@]}" <<<'ERROR boom'
+	local none=(expect -e amq.topic --none -W 3) log=(send -e amq.topic -r app 'ERROR boom')
+	run -0 "${none[@]}" --grep 'ERROR|FATAL' -- "${log[@]}"
+	[[ $output == "expect: warning: nothing matched, and 'ERROR|FATAL' looks like a list"* ]]
+	run -0 "${none[@]}" --grep FATAL -- "${log[@]}"
 	[ -z "$output" ]
+	run -1 "${none[@]}" --grep 'ERROR|FATAL' -- send -e amq.topic -r app 'ERROR|FATAL'
+	[[ $output != *warning* ]]
 }

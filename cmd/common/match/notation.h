@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * notation - recognizes a condition's value that is written as a list, a regular expression or another kind of pattern
+ *
+ * Filters take such a value literally.  It then matches nearly nothing, and its negation nearly everything.  Only the
+ * value's text decides.  Inner quotes or a :TYPE say that it is meant literally.
+ */
+#ifndef MATCH_NOTATION_H
+#define MATCH_NOTATION_H
+
+#include "match/condition.h"
+
+enum notation {
+	NOTATION_OURS,
+	NOTATION_REGEX,		/* ^order */
+	NOTATION_JSON_LIST,	/* ["a","b"] */
+	NOTATION_LIST,		/* a,b */
+	NOTATION_TOPIC,		/* order.# */
+	NOTATION_GLOB		/* order* after "=" */
+};
+
+enum notation notation_of(const struct condition *condition);
+void	notation_refuse_mistake(const struct condition *condition);	/* for a negated one; may exit with 64 */
+void	notation_warn_of_mistake(const struct condition *condition);	/* after a run in which nothing matched */
+
+#endif
