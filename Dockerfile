@@ -18,7 +18,7 @@ LABEL org.opencontainers.image.title="rmq-tools" \
 	org.opencontainers.image.description="RabbitMQ from the shell, with confirms and acknowledgements" \
 	org.opencontainers.image.licenses="MIT"
 COPY --from=build /out /usr
-RUN if [ -d /usr/lib/rmq-tools ]; then libraries='libssl3 libcurl4 zlib1g'; fi && \
+RUN if [ -d /usr/lib/rmq-tools ]; then libraries='libssl3 libcurl4'; fi && \
 	apt-get update && apt-get install -y --no-install-recommends ca-certificates $libraries && \
 	rm -rf /var/lib/apt/lists/* /var/cache/apt/*
 RUN rmq unpack /usr
