@@ -54,15 +54,49 @@ add_readable() {
 	[ "$(depth "$q")" = 0 ]
 }
 
-@test "a match in the compressed bytes counts, and an empty or binary operand sees only those" {
-	printf %s "$prod" | gzip | add gzip
+@test "a text is not sought in the compressed bytes, where it can be by chance" {
+	echo "$test" >EU
+	gzip -c EU | add named # the header has the file's name
+	printf 'EU%s' "$test" | gzip | add real
+	[ "$(types --grep EU)" = real ]
+	[ "$(types --filter 'body!~*EU*')" = named ]
+	run -0 move --discard --until-done --filter 'body~*EU*' "$q"
+	[ "$(types)" = named ]
+}
+
+@test "an empty or binary operand sees only the compressed bytes, but white space is text" {
+	printf '%s\t\n' "$prod" | gzip | add gzip
 	gzip </dev/null | add empty
-	printf '\xff%s' "$test" | gzip | add binary
+	printf '\xff%s\e' "$test" | gzip | add binary
 	[ "$(types --grep $'\x1f\x8b')" = 'gzip empty binary' ]
+	[ "$(types --filter $'body~\x1f*')" = 'gzip empty binary' ]
 	[ -z "$(types --grep $'\xfftest')" ]
+	[ -z "$(types --grep $'0\e')" ]
 	[ -z "$(types --filter body=)" ]
-	run -0 move --discard --filter $'body!~\x1f*' "$q"
-	[[ $output == 'move: discarded 0 messages'* ]]
+	[ "$(types --grep $'0\t\n')" = gzip ]
+}
+
+@test "bytes after a complete stream do not hide its content" {
+	{ gzip <<<"$prod" && echo; } | add newline
+	{ pack zlib <<<"$prod" && head -c 64 /dev/zero; } | add zeros
+	{ gzip <<<"$test" && echo && gzip <<<"$prod"; } | add members
+	{ gzip <<<"$prod" && echo junk; } | add junk
+	{ gzip <<<"$prod" && gzip <<<"$test" | head -c -9; } | add cut
+	[ "$(types --grep prod)" = 'newline zeros members junk cut' ]
+	run -0 move --discard --filter 'body!~*absent*' "$q"
+	[[ $output == *'the body is compressed, but ends with other or damaged data'* ]]
+	[ "$(types)" = 'junk cut' ]
+}
+
+@test "a failed allocation while decompressing gives 71, and the message stays" {
+	local asan=allocator_may_return_null=1:max_allocation_size_mb=8:log_path=asan
+	ldd "$(command -v receive)" | grep -q asan || skip 'needs the allocator of AddressSanitizer'
+	add plain <<<"$prod"
+	ASAN_OPTIONS=$asan receive -q "$q" --peek --grep prod
+	gzip <<<"$prod" | add gzip
+	ASAN_OPTIONS=$asan:detect_leaks=0 run -71 receive -q "$q" --peek --grep absent
+	[[ $output == *'receive: cannot examine messages: out of memory' ]]
+	await_depth 10 2 "$q"
 }
 
 @test "paths, commands and the output still get the compressed bytes" {
@@ -100,7 +134,7 @@ is_undecided() { # PROBLEM
 	is_undecided 'compressed with bzip2' < <(pack bz2 <<<"$prod")
 	is_undecided 'compressed with xz' < <(pack lzma <<<"$prod")
 	is_undecided 'compressed with zstd' < <(printf '\x28\xb5\x2f\xfd\0')
-	is_undecided 'UTF-16 or UTF-32' < <(iconv -t UTF-16LE <<<"$prod")
+	is_undecided 'UTF-16 or UTF-32' < <(iconv -t UTF-32 <<<"$prod")
 	is_undecided 'UTF-16 or UTF-32' < <(iconv -t UTF-16 <<<"$prod" | gzip)
 	is_undecided 'compressed with gzip' < <(gzip <<<"$prod" | gzip)
 	is_undecided 'compressed twice, or with a preset dictionary' < <(pack zlib <<<"$prod" | gzip)
@@ -115,18 +149,21 @@ is_undecided() { # PROBLEM
 @test "a body is read up to 16 MiB" {
 	{ head -c $((16 * 1024 * 1024 - 5)) /dev/zero && printf präd; } >full
 	gzip -1 <full | add largest
-	[ "$(LC_ALL=C.UTF-8 types --filter 'body~*pr?d')" = largest ]
+	[ "$(types --filter 'body~*pr?d')" = largest ]
 	queue purge "$q"
 	is_undecided 'compressed, and holds more than 16 MiB' < <(cat full - <<<'' | gzip -1)
 }
 
-@test "an unreadable body is deleted if its bytes or a judge decide" {
+@test "an unreadable body is deleted if a binary operand or a judge decides, but not for a text in its bytes" {
 	pack bz2 <<<"$test" | add first
 	pack bz2 <<<"$test" | add second
 	pack bz2 <<<"$prod" | add third
 	run -0 move --discard --until-done --filter 'body!~BZh*' "$q"
 	[[ $output == 'move: discarded 0 messages'* ]]
-	run -0 move --discard --until-done --filter 'body~BZh*' --filter type=first "$q"
+	run -1 move --discard --until-done --filter 'body~*AY*' "$q"
+	[[ $output == *'the body is compressed with bzip2, so its text cannot be tested'*'discarded 0 messages'* ]]
+	pack lzma <<<"$test" | add xz
+	run -0 move --discard --until-done --filter $'body~\xfd7zXZ*' "$q"
 	[[ $output == 'move: discarded 1 message'* ]]
 	echo 'import bz2, sys; sys.exit(b"prod" in bz2.open(sys.stdin.buffer).read())' >judge.py
 	move --discard --judge '/usr/bin/python3 -S judge.py' "$q"
@@ -134,7 +171,7 @@ is_undecided() { # PROBLEM
 }
 
 @test "other commands keep their results for an unreadable body, and tell only a terminal" {
-	local warning="warning: a body is compressed with bzip2, so only its bytes were compared; to test its text, $judge"
+	local warning="warning: a body is compressed with bzip2, so the result for it may be wrong; to test its text, $judge"
 	pack bz2 <<<"$prod" | add first
 	pack bz2 <<<"$prod" | add second
 	queue declare "$q.target"
@@ -173,7 +210,7 @@ is_undecided() { # PROBLEM
 	local none=(expect --none -e amq.topic -r "$q" -W 2) publish=(-- send -e amq.topic -r "$q" -H k=a -f body)
 	pack bz2 <<<"$prod" >body
 	run -0 "${none[@]}" --grep prod "${publish[@]}"
-	[ "$output" = "expect: warning: a body is compressed with bzip2, so only its bytes were compared; \
+	[ "$output" = "expect: warning: a body is compressed with bzip2, so the result for it may be wrong; \
 to test its text, $judge" ]
 	run -0 "${none[@]}" --grep prod -H k=b "${publish[@]}"
 	[ -z "$output" ]

@@ -9,11 +9,11 @@
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
-#include <zlib.h>
 
 #include "follow/logfile.h"
 #include "tool/compression.h"
 #include "tool/disk.h"
+#include "tool/gzip.h"
 
 enum { BLOCK = 16 * 1024, BLOCKS_PER_TRY = 64, COMPARED_BYTES = 1 << 20 };
 
@@ -201,27 +201,19 @@ logfile_birth_ns(const struct logfile *file)
 	return birth_ns;
 }
 
-/* The gzip magic is checked again, because zlib would return the raw bytes of a file that has been overwritten. */
 static bool
 start_stream(struct logfile *file)
 {
-	unsigned char magic[COMPRESSION_GZIP_MAGIC_LEN] = { 0 };
 	int fd;
 
 	logfile_end_stream(file);
-	if (read_raw(file, magic, sizeof magic, 0) == -1)
-		return false;
-	if (!compression_has_gzip_magic(magic, sizeof magic)) {
-		errno = EBADMSG;
-		return false;
-	}
 	if (file->reopen_path != NULL)
 		fd = acquire(file);
 	else
 		fd = lseek(file->fd, 0, SEEK_SET) == -1 ? -1 : fcntl(file->fd, F_DUPFD_CLOEXEC, 0);
 	if (fd == -1)
 		return false;
-	if ((file->stream = gzdopen(fd, "rb")) == NULL) {
+	if ((file->stream = gzip_open(fd)) == NULL) {
 		close(fd);
 		errno = ENOMEM;
 	}
@@ -231,25 +223,13 @@ start_stream(struct logfile *file)
 static ssize_t
 read_stream(struct logfile *file, void *buffer, size_t len)
 {
-	int n = gzread(file->stream, buffer, (unsigned)len), code;
+	ssize_t n = gzip_read(file->stream, buffer, len);
 
-	/* The error is saved at once, because zlib 1.3.2 reports a truncated file only until the next read. */
-	gzerror(file->stream, &code);
-	if (code == Z_ERRNO && file->stream_error != Z_ERRNO)
-		file->stream_errno = errno;
-	if (code != Z_OK)
-		file->stream_error = code;
-	if (n > 0) {
+	if (n > 0)
 		file->stream_offset += (uint64_t)n;
-		return n;
-	}
-	if (file->stream_error == Z_OK)
-		return 0;
-	if (file->stream_error == Z_ERRNO)
-		errno = file->stream_errno;
 	else
-		errno = file->stream_error == Z_MEM_ERROR ? ENOMEM : EBADMSG;
-	return -1;
+		file->has_extra_bytes = gzip_result(file->stream) == GZIP_EXTRA_BYTES;
+	return n;
 }
 
 ssize_t
@@ -290,7 +270,7 @@ logfile_verify(struct logfile *file)
 
 	if (!file->verified)
 		file->verified = logfile_try_read(file, &byte, 1, UINT64_MAX) == 0 ||
-		    (errno == EBADMSG && file->stream_error == Z_BUF_ERROR);
+		    (errno == EBADMSG && gzip_result(file->stream) == GZIP_TRUNCATED);
 	return file->verified;
 }
 
@@ -312,11 +292,9 @@ logfile_is_prefix(struct logfile *part, struct logfile *whole, uint64_t from)
 void
 logfile_end_stream(struct logfile *file)
 {
-	if (file->stream != NULL)
-		gzclose(file->stream);
+	gzip_close(file->stream);
 	file->stream = NULL;
 	file->stream_offset = 0;
-	file->stream_error = Z_OK;
 }
 
 void

@@ -27,11 +27,10 @@ struct logfile {
 	int		 fd;		/* -1 between logfile_drop_fd() and logfile_regain_fd() */
 	char		*reopen_path;	/* the name to open while there is no descriptor; otherwise NULL */
 	struct file_info info;
-	struct gzFile_s	*stream;	/* zlib's stream; NULL until compressed data is read */
+	struct gzip_stream *stream;	/* NULL until compressed data is read */
 	uint64_t	 stream_offset;
 	bool		 verified;	/* logfile_verify() has accepted the gzip checksums */
-	int		 stream_error;	/* a zlib error, reported once the data before it has been read */
-	int		 stream_errno;	/* the cause of a Z_ERRNO, which zlib does not keep */
+	bool		 has_extra_bytes;	/* a read has found the end of the gzip data before the end of the file */
 };
 
 struct file_info logfile_info(const struct stat *st);

@@ -2,6 +2,7 @@
 /* See content.h. */
 
 #include "match/content.h"
+#include "match/memory.h"
 #include "tool/compression.h"
 #include "tool/encoding.h"
 #include "tool/gzip.h"
@@ -9,21 +10,22 @@
 enum { MAX_CONTENT_BYTES = 16 << 20 };	/* the largest body that RabbitMQ 4 accepts by default */
 enum { ZLIB_NEEDS_DICTIONARY = 0x20 };	/* FDICT, in the second byte */
 
+/* White space does not count. */
+static bool
+has_control_character(struct rmq_bytes text)
+{
+	const unsigned char *bytes = text.data;
+
+	for (size_t i = 0; i < text.len; i++)
+		if (bytes[i] < '\t' || (bytes[i] > '\r' && bytes[i] < ' ') || bytes[i] == '\177')
+			return true;
+	return false;
+}
+
 bool
 content_applies_to(struct rmq_bytes operand)
 {
-	return operand.len > 0 && rmq_utf8(operand);
-}
-
-static bool
-has_control_character(struct rmq_bytes body)
-{
-	const unsigned char *bytes = body.data;
-
-	for (size_t i = 0; i < body.len; i++)
-		if (bytes[i] < '\t' || (bytes[i] > '\r' && bytes[i] < ' '))
-			return true;
-	return false;
+	return operand.len > 0 && rmq_utf8(operand) && !has_control_character(operand);
 }
 
 /*
@@ -52,20 +54,25 @@ static void
 decompress(struct content *content, struct rmq_bytes body)
 {
 	static const char *const problems[] = {
+		[GZIP_OK] = NULL,
+		[GZIP_EXTRA_BYTES] = "compressed, but ends with other or damaged data",
+		[GZIP_TRUNCATED] = "compressed, but truncated or damaged",
 		[GZIP_DAMAGED] = "compressed, but truncated or damaged",
 		[GZIP_TOO_LARGE] = "compressed, and holds more than 16 MiB",
-		[GZIP_NO_MEMORY] = "compressed, and the program is out of memory",
 	};
 	struct rmq_buffer *storage = &content->storage;
-	enum gzip_result result = GZIP_NO_MEMORY;
+	enum gzip_result result;
 
 	storage->len = 0;
-	if (rmq_buffer_reserve(storage, MAX_CONTENT_BYTES))
-		result = gzip_decode(body, MAX_CONTENT_BYTES, storage);
-	if (result == GZIP_OK)
+	match_require_memory(rmq_buffer_reserve(storage, MAX_CONTENT_BYTES));
+	result = gzip_decode(body, MAX_CONTENT_BYTES, storage);
+	match_require_memory(result != GZIP_NO_MEMORY);
+	if (result == GZIP_OK || result == GZIP_EXTRA_BYTES)
 		content->text = (struct rmq_bytes){ storage->len, storage->data };
-	else if (result == GZIP_TOO_LARGE || compression_has_gzip_magic(body.data, body.len) || is_probably_zlib(body))
-		content->problem = problems[result];
+	else if (result != GZIP_TOO_LARGE && !compression_has_gzip_magic(body.data, body.len) &&
+	    !is_probably_zlib(body))
+		return;	/* a text such as "80 items" only begins like zlib */
+	content->problem = problems[result];
 }
 
 static const char *
