@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 /* See table.h.  Any member may be missing or something else, as others wrote it. */
+#include <sys/param.h>
+
 #include <inttypes.h>
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
-#include <wchar.h>
 
 #include <rmq.h>
 
@@ -12,6 +13,7 @@
 #include "message/label.h"
 #include "tool/escape.h"
 #include "tool/tool.h"
+#include "tool/width.h"
 
 static const struct column {
 	const char	*heading, *member, *of;		/* of: behind a slash, or NULL */
@@ -78,14 +80,6 @@ cell(const json_t *worker, const struct column *c, bool for_people)
 	return safe;
 }
 
-static int
-width(const char *text)
-{
-	size_t n = mbstowcs(NULL, text, 0);
-
-	return (int)(n != (size_t)-1 ? n : strlen(text));
-}
-
 static void
 measure(int *widths, const json_t *answers)
 {
@@ -94,12 +88,11 @@ measure(int *widths, const json_t *answers)
 	char *text;
 
 	for (int c = 0; c < COLUMNS; c++)
-		widths[c] = width(columns[c].heading);
+		widths[c] = width_of(rmq_bytes(columns[c].heading));
 	json_array_foreach(answers, i, worker)
 		for (int c = 0; c < COLUMNS; c++) {
 			text = cell(worker, &columns[c], true);
-			if (width(text) > widths[c])
-				widths[c] = width(text);
+			widths[c] = MAX(widths[c], width_of(rmq_bytes(text)));
 			free(text);
 		}
 }
@@ -107,7 +100,7 @@ measure(int *widths, const json_t *answers)
 static void
 print_cell(FILE *f, const char *text, int c, int most)
 {
-	int blanks = most > 0 && c < COLUMNS - 1 ? most - width(text) : 0;
+	int blanks = most > 0 && c < COLUMNS - 1 ? most - width_of(rmq_bytes(text)) : 0;
 	const char *gap = c == 0 ? "" : most > 0 ? "  " : " ";
 
 	if (columns[c].number)

@@ -4,11 +4,11 @@
 #include <langinfo.h>
 #include <stdlib.h>
 #include <string.h>
-#include <wchar.h>
 
 #include "management/text.h"
 #include "queue/grid.h"
 #include "tool/escape.h"
+#include "tool/width.h"
 
 enum column { NAME, TYPE, READY, UNACKED, CONSUMERS, RATE_IN, RATE_OUT, HELD, DEPTH, FORECAST, COLUMNS };
 enum { GAP = 2, MIN_NAME_WIDTH = 8 };
@@ -17,44 +17,23 @@ static const char *const headings[COLUMNS] = {
 	"queue", "type", "ready", "unacked", "consumers", "in/s", "out/s", "held", "depth", "empty in",
 };
 
-/* Advances over one character of escaped text and returns its width. */
-static int
-next_character(const char **text)
-{
-	wchar_t c;
-	int len = mbtowc(&c, *text, (size_t)MB_CUR_MAX);
-
-	*text += len > 0 ? len : 1;
-	return len > 0 && wcwidth(c) >= 0 ? wcwidth(c) : 1;
-}
-
-static int
-width_of(const char *text)
-{
-	int width = 0;
-
-	while (*text != '\0')
-		width += next_character(&text);
-	return width;
-}
-
 /* Shortens a name by replacing its middle with a tilde, since related names differ at either end. */
 static void
 shorten(char *text, int max_width)
 {
-	const char *tail = text;
-	int excess = width_of(text) - max_width;
+	struct rmq_bytes tail = rmq_bytes(text);
+	int excess = width_of(tail) - max_width;
 	char *middle;
 
 	if (excess <= 0)
 		return;
 	for (int kept = 0; kept < max_width / 2 - 1;)
-		kept += next_character(&tail);
-	middle = text + (tail - text);
+		kept += width_take(&tail);
+	middle = text + strlen(text) - tail.len;
 	while (excess >= 0)
-		excess -= next_character(&tail);
+		excess -= width_take(&tail);
 	*middle = '~';
-	memmove(middle + 1, tail, strlen(tail) + 1);
+	memmove(middle + 1, tail.data, tail.len + 1);
 }
 
 static double
@@ -104,7 +83,7 @@ column_width(const struct grid *g, enum column c)
 		return 0;
 	for (size_t line = 0; line <= g->count; line++) {
 		char *text = cell(g, line, c);
-		int width = width_of(text);
+		int width = width_of(rmq_bytes(text));
 
 		widest = width > widest ? width : widest;
 		free(text);
@@ -147,7 +126,7 @@ print_line(FILE *out, const struct grid *g, size_t line, const int widths[COLUMN
 			continue;
 		text = cell(g, line, c);
 		shorten(text, widths[c]);
-		padding = widths[c] - width_of(text);
+		padding = widths[c] - width_of(rmq_bytes(text));
 		fprintf(out, "%*s%s%*s", (c == NAME ? 0 : GAP) + (left_aligned ? 0 : padding), "", text,
 		    left_aligned ? padding : 0, "");
 		free(text);

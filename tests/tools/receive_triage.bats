@@ -31,6 +31,12 @@ count_by() { receive -q "$q" --peek --count-by "$@"; }
 	await_depth 10 5 "$q"
 }
 
+@test "the table of --count-by aligns wide and combining characters" {
+	for city in 東京都 東京都 $'Ko\xcc\x88ln'; do send -q "$q" -H "city=$city" -H n=1 x; done
+	LC_ALL=C.UTF-8 run -0 on_terminal "receive -q $q --peek --count-by city,n"
+	[ "$output" = $'  count  city    n\n      2  東京都  1\n      1  Ko\xcc\x88ln    1' ]
+}
+
 @test "--count-by sees a whole queue of each type" {
 	for type in classic quorum stream; do
 		seq 2000 | send -q "$q.$type" -l --queue-type="$type" --message-type="$type"

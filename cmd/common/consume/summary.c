@@ -12,6 +12,7 @@
 #include "output/terminal.h"
 #include "tool/escape.h"
 #include "tool/tool.h"
+#include "tool/width.h"
 
 enum { MAX_WIDTH = 48 };	/* values longer than this do not widen their column */
 
@@ -173,22 +174,11 @@ next_column(const char **rest)
 	return column;
 }
 
-static size_t
-width_of(struct rmq_bytes text)
-{
-	const unsigned char *s = text.data;
-	size_t width = 0;
-
-	for (size_t i = 0; i < text.len; i++)
-		width += (s[i] & 0xc0) != 0x80;
-	return width;
-}
-
 /* The last column gets width 0, so that no line ends with blanks. */
-static size_t *
+static int *
 measure_columns(const struct row *rows, size_t nrows)
 {
-	size_t *widths = calloc(fields.count, sizeof *widths);
+	int *widths = calloc(fields.count, sizeof *widths);
 
 	if (widths == NULL)
 		out_of_memory();
@@ -198,7 +188,7 @@ measure_columns(const struct row *rows, size_t nrows)
 		const char *rest = rows[n].key;
 
 		for (size_t i = 0; i + 1 < fields.count; i++) {
-			size_t width = width_of(next_column(&rest));
+			int width = width_of(next_column(&rest));
 
 			if (width > widths[i] && width <= MAX_WIDTH)
 				widths[i] = width;
@@ -214,11 +204,11 @@ print_text(struct output *out, const char *text)
 }
 
 static void
-print_cell(struct output *out, struct rmq_bytes text, size_t width)
+print_cell(struct output *out, struct rmq_bytes text, int width)
 {
 	print_text(out, "  ");
 	output_show(out, text.data, text.len);
-	for (size_t used = width_of(text); used < width; used++)
+	for (int used = width_of(text); used < width; used++)
 		print_text(out, " ");
 }
 
@@ -234,7 +224,8 @@ end_row(struct output *out)
 static void
 print_table(struct output *out, const struct row *rows, size_t nrows)
 {
-	size_t ncolumns = fields.count, *widths = measure_columns(rows, nrows);
+	size_t ncolumns = fields.count;
+	int *widths = measure_columns(rows, nrows);
 	char count[24];
 
 	print_text(out, "  count");
