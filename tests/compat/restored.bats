@@ -62,12 +62,6 @@ read_line() { # OPTION...
 	[[ $output == *'starts with a byte order mark (BOM), which counts as part of the name' ]]
 }
 
-@test "-l sends binary lines that merely start like UTF-16" {
-	printf '\xff\xfeab\nc\n' >input
-	send -q "$q" -l -f input
-	receive -q "$q" --until-empty | cmp - input
-}
-
 @test "a virtual host may have a bare @ if the host exists" {
 	run ! send -u 'amqp://u:p@127.0.0.1/a@b:c' --port 1 --connect-timeout 100ms x
 	[ "$status" -eq 69 ]

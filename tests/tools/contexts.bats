@@ -132,7 +132,7 @@ refuses() { # REASON, of the last line of the file
 	[ "$output" = "send: cannot read $file: it is longer than 65536 bytes" ]
 	printf '\0' >"$file"
 	run -78 send x
-	[ "$output" = "send: cannot read $file: it has a NUL byte" ]
+	[ "$output" = "send: cannot read $file: it has a NUL byte, as UTF-16 text does" ]
 }
 
 # In place of the file above.

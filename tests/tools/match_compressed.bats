@@ -146,6 +146,13 @@ is_undecided() { # PROBLEM
 	is_undecided 'compressed, but truncated or damaged' < <(pack zlib 4 <<<"$prod" | head -c -1)
 }
 
+@test "a body of four small integers is not taken for wide text" {
+	printf 'A\0\0\0B\0\0\0C\0\0\0D\0\0\0' | add int32
+	printf '\0A\0B\0C\0D' | add int16
+	run -0 move --discard --until-done --filter 'body!~*prod*' "$q"
+	[[ $output == 'move: discarded 2 messages'* ]]
+}
+
 @test "a body is read up to 16 MiB" {
 	{ head -c $((16 * 1024 * 1024 - 5)) /dev/zero && printf präd; } >full
 	gzip -1 <full | add largest

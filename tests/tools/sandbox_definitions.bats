@@ -351,7 +351,7 @@ loads_shop() {
 
 @test "a BOM and CRLF are accepted, UTF-16 is named, and the size is limited" {
 	printf '\xef\xbb\xbf{\r\n"queues": [{"name": "q"}]\r\n}\r\n' >in.json
-	iconv -f UTF-8 -t UTF-16LE in.json >wide.json
+	iconv -f UTF-8 -t UTF-16 in.json >wide.json
 	run -65 sandbox --definitions wide.json true
 	[[ $output == "sandbox: cannot load the definitions in 'wide.json': "*UTF-16*iconv* ]]
 	size=$(wc -c <in.json)

@@ -152,7 +152,7 @@ refuses_password() { # FILE REASON
 	printf 'guest\nlogin: guest\n' >password
 	refuses_password password "it has more than one line"
 	printf 'gue\0st' >password
-	refuses_password password "it has a NUL byte"
+	refuses_password password "it has a NUL byte, as UTF-16 text does"
 	head -c 65537 /dev/zero | tr '\0' x >password
 	refuses_password password "it is longer than 65536 bytes"
 	echo >>password

@@ -168,8 +168,17 @@ rabtap_message() { # BODY
 	run -65 emit_log -l <input
 	run -65 work-publish -l -f input --follow=once
 	printf '\xff\xfea' | send -q "$q" -
+	run -65 send -q "$q" -l < <(printf '\xff\xfeb\n')
 	printf '\xff\xfeb\n' | send -q "$q" -D '\n'
 	queue_has $'\xff\xfea' $'\xff\xfeb'
+}
+
+@test "lines with NUL bytes are not taken for UTF-16" {
+	for text in 'A\0B\0C\0D\0' 'A\0B\0C\0D\0\1\2\n\0' '\0\n\0x' 'a\0\nb'; do
+		printf '%b\n' "$text" >input
+		send -q "$q" -l -f input
+		receive -q "$q" --until-empty | cmp - input
+	done
 }
 
 @test "an envelope in a Windows code page is refused with the cause" {

@@ -71,7 +71,7 @@ read_file(const char *name)
 		tool_fail(EX_CONFIG, "cannot read %s: %s", path, why);
 	if (n > MOST_BYTES || memchr(text, '\0', (size_t)n) != NULL)
 		tool_fail(EX_CONFIG, "cannot read %s: %s", path,
-		    n > MOST_BYTES ? "it is longer than 65536 bytes" : "it has a NUL byte");
+		    n > MOST_BYTES ? "it is longer than 65536 bytes" : "it has a NUL byte, as UTF-16 text does");
 	text[n] = '\0';
 	return text;
 }

@@ -22,7 +22,7 @@ mistake(const char *text, size_t len)
 	if (len > PASSWORD_LONGEST)
 		return "it is longer than 65536 bytes";
 	if (memchr(text, '\0', len) != NULL)
-		return "it has a NUL byte";
+		return "it has a NUL byte, as UTF-16 text does";
 	if (memchr(text, '\n', len) != NULL || memchr(text, '\r', len) != NULL)
 		return "it has more than one line";
 	return NULL;

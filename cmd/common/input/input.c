@@ -263,6 +263,22 @@ skip_nuls(struct input *in)
 	}
 }
 
+/*
+ * Whether each byte of the first line, and its newline, is paired with a NUL, as in UTF-16 without a BOM.  `low' is the
+ * index of that byte in its pair.  Splitting such a text at the newline's byte would garble every line.
+ */
+static bool
+begins_with_utf16_line(const struct rmq_buffer *start, size_t low)
+{
+	for (size_t i = 0; i + 1 < start->len; i += 2) {
+		if (start->data[i + low] == '\0' || start->data[i + 1 - low] != '\0')
+			return false;
+		if (start->data[i + low] == '\n' && i > 0)
+			return true;
+	}
+	return false;
+}
+
 /* Returns what is wrong with an input that begins with the buffered bytes, or NULL.  It never asks for more bytes. */
 static const char *
 problem_at_start(const struct input *in)
@@ -271,9 +287,11 @@ problem_at_start(const struct input *in)
 
 	if (problem != NULL || !in->text)
 		return problem;
-	problem = encoding_problem(in->buffer.data, in->buffer.len);
-	return problem != NULL && (in->json || !encoding_is_binary_lines(in->buffer.data, in->buffer.len)) ?
-	    problem : NULL;
+	if (begins_with_utf16_line(&in->buffer, 0))
+		return ENCODING_PROBLEM("UTF-16LE");
+	if (begins_with_utf16_line(&in->buffer, 1))
+		return ENCODING_PROBLEM("UTF-16BE");
+	return encoding_problem(in->buffer.data, in->buffer.len);
 }
 
 static enum input_status

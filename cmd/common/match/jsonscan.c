@@ -174,21 +174,13 @@ jsonscan_document(struct rmq_bytes text)
 	return c.at == c.end && rmq_utf8(value) ? value : rmq_bytes(NULL);
 }
 
-/* For text that is UTF-16 or UTF-32: whether its first code unit has four bytes. */
-static bool
-is_utf32(const char *text, size_t len)
-{
-	return len >= 4 && (memcmp(text, "\0\0", 2) == 0 || memcmp(text + 1, "\0\0\0", 3) == 0 ||
-	    memcmp(text, "\xff\xfe\0\0", 4) == 0);
-}
-
 const char *
 jsonscan_explain(struct rmq_bytes text)
 {
 	struct cursor c = cursor_of(text);
 
 	if (encoding_problem(c.at, text.len) != NULL)
-		return is_utf32(c.at, text.len) ? " (it is UTF-32)" : " (it is UTF-16)";
+		return " (it is UTF-16 or UTF-32)";
 	if (compression_has_gzip_magic(c.at, text.len))
 		return " (it is compressed with gzip)";
 	c.at += encoding_bom_length(c.at, text.len);
