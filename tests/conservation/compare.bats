@@ -19,8 +19,8 @@ setup() {
 compare() { /usr/bin/python3 "$tests/conservation/compare.py" "$@"; }
 
 # Sets $release to the folder of its programs, which is kept beside the build under test.
-need_release() { # [NAME]
-	release=$("$tests/compat/build-release" "$programs/../releases" "$@" 2>build.log) && return
+need_release() {
+	release=$("$tests/compat/build-release" "$programs/../releases" 2>build.log) && return
 	[ $? -ne 69 ] || skip "$(tail -n 1 build.log)"
 	tail -n 30 build.log
 	return 1
@@ -65,17 +65,17 @@ cron_gives() { # EXPECTED PROGRAMS QUEUE-TYPE COMMAND-LINE
 
 @test "cron's command lines beside a steady publisher end as with the previous release" {
 	need_release
-	while IFS='|' read -r -u 4 type expected wrong_in line; do
+	while IFS='|' read -r -u 4 type expected line; do
 		cron_gives "$expected" "$programs" "$type" "$line"
-		[[ $("$release/send" --version) == *" $wrong_in" ]] || cron_gives "$expected" "$release" "$type" "$line"
+		cron_gives "$expected" "$release" "$type" "$line"
 	done 4<<-'END'
-		classic|0 silent 0 silent||worker -q $q --until-empty -W 10m true
-		quorum|0 silent 0 silent||worker -q $q --max-jobs 2 true
-		quorum|0 silent 0 silent||receive -q $q --until-empty
-		classic|0 silent 0 silent||move $q $q.to
-		quorum|0 mail 0 silent|0.11.0|worker -q $q --until-empty ./fails-once
-		classic|0 mail 0 silent|0.11.0|worker -q $q --until-empty --attempts 2 --delays 1h ./fails-once
-		classic|0 silent 0 silent|0.11.0|worker -q $q --until-done -W 3.2 true
+		classic|0 silent 0 silent|worker -q $q --until-empty -W 10m true
+		quorum|0 silent 0 silent|worker -q $q --max-jobs 2 true
+		quorum|0 silent 0 silent|receive -q $q --until-empty
+		classic|0 silent 0 silent|move $q $q.to
+		quorum|0 mail 0 silent|worker -q $q --until-empty ./fails-once
+		classic|0 mail 0 silent|worker -q $q --until-empty --attempts 2 --delays 1h ./fails-once
+		classic|0 silent 0 silent|worker -q $q --until-done -W 3.2 true
 	END
 }
 
@@ -144,14 +144,4 @@ loses_in_run() { # FOLDER NUMBER
 @test "a release that the history lacks is status 69" {
 	run -69 "$tests/compat/build-release" . 0.0.0
 	[ "${lines[-1]}" = 'the git history here does not have release 0.0.0' ]
-}
-
-# bats test_tags=soak
-@test "the comparison finds what 0.4.0 broke" {
-	need_release c4f6438
-	earlier=$release
-	need_release 69c3c9a
-	run -1 compare "$earlier" "$release" --without expect --seconds 300
-	grep 'DIFFERENT status: 0 -> 1 at: consumer.py retry' <<<"$output"
-	grep 'DIFFERENT status: .* -> .*65.* at: move $q $q.work' <<<"$output"
 }

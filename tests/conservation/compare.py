@@ -128,7 +128,6 @@ def parse_options():
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--seconds", type=float, default=float("inf"))
     parser.add_argument("--scenarios", type=int, nargs="+", help="play only those with these numbers")
-    parser.add_argument("--without", nargs="+", default=[], help="as for run.py")
     options = parser.parse_args()
     for programs in options.old, options.new:
         if not (programs / "move").exists():
@@ -143,7 +142,7 @@ def main():
     for number in options.scenarios or itertools.count():
         queue, choose = queues[number % len(queues)], random.Random(f"{options.seed}.{number}").choice
         if queue.url:
-            comparison.check(number, Generator(choose, queue, options.without, repeatable=True).scenario())
+            comparison.check(number, Generator(choose, queue, [], repeatable=True).scenario())
         if time.monotonic() > deadline:
             break
     counts = comparison.counts
