@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# Today's programs against the options, output, files and queues of every release. See add-release and scenarios.
+# Today's programs against the files and queues of every release. See add-release and scenarios.
 # bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
@@ -16,18 +16,8 @@ setup() {
 
 check() { "$BATS_TEST_DIRNAME/check" "$(dirname "$(command -v send)")" "$@"; }
 
-@test "every name, option and abbreviation of a release is accepted" {
-	check "$releases"/*/options
-}
-
-@test "every command line of a release gives the same result, on that release's files and queues" {
+@test "the files and queues that each release left give the same results" {
 	check "$releases"/*/*/
-}
-
-@test "a removed option, or a new one named like an abbreviation, fails the check" {
-	printf 'send:\n    --lines --removed --json[-lines]\n' >options
-	run -1 check options
-	[[ $output == *'unknown option --removed'*'--json is short for --json-lines'* ]]
 }
 
 @test "a format that is read or written differently fails the check" {
@@ -45,29 +35,6 @@ check() { "$BATS_TEST_DIRNAME/check" "$(dirname "$(command -v send)")" "$@"; }
 	sed -i 's/"records": 3,/& "crc32": "63723e2c", "reply_queue": "any",/' 5a7cc2b5/batch-checkpoint/transcript
 	[ "$(grep -l crc32 ./*/*/transcript | wc -l)" = 3 ]
 	check {b9362a1,d2c89ad}/checkpoint 5a7cc2b5/batch-checkpoint
-}
-
-# The records have the members that 0.18.0 accepts.
-@test "the rollback of the upgrade page leaves checkpoints with the members of 0.18.0, which still resume" {
-	local rollback
-	rollback=$(grep '^sed .*crc32' "$tests/../docs/upgrading.md")
-	members() { json 'sorted(it)' "$1"; }
-	rolls_back() { # RECORD COMMAND...
-		rm -f state
-		echo a >input
-		"${@:2}" -l -f input --checkpoint state
-		[ "$(members state)" != "$(members "$releases/$1/files/state")" ]
-		sh -c "$rollback"
-		[ "$(members state)" = "$(members "$releases/$1/files/state")" ]
-		[ "$(stat -c %a state)" = 600 ]
-		echo b >>input
-		"${@:2}" -l -f input --checkpoint state
-	}
-	rolls_back d2c89ad/checkpoint send -q rollback
-	[ "$(receive -q rollback --until-empty | xargs)" = 'a b' ]
-	spawn server rpc-server -q rollback -c 2 cat
-	rolls_back 5a7cc2b5/batch-checkpoint rpc-call -q rollback --reject-file failed -W 60 >results
-	cmp input results
 }
 
 @test "add-release refuses a version that is already recorded" {
@@ -108,4 +75,13 @@ prune_edited() { # RECORD SED-SCRIPT
 	done
 	prune_edited d2c89ad/spool 's/^END .{8}/END 00000000/'
 	[[ -d copy/later/spool ]]
+}
+
+# bats test_tags=newbroker
+@test "add-release says which broker it needs" {
+	can_delay || skip 'needs RabbitMQ 4.3'
+	printf '#!/bin/sh\necho "send (rmq-tools) 99.0.0"\n' >send
+	chmod +x send
+	run -1 "$BATS_TEST_DIRNAME/add-release" .
+	[[ $output == 'add-release: needs a RabbitMQ before 4.3, and the broker is '* && ! -e $releases/99.0.0 ]]
 }

@@ -164,3 +164,12 @@ traffic, probably by a proxy's idle timeout; --heartbeat 1 keeps it open" ]
 	expect_status 0 setup
 	expect_status 0 last
 }
+
+# bats test_tags=slow
+@test "a virtual host may have a bare @ if the host exists" {
+	run ! send -u 'amqp://u:p@127.0.0.1/a@b:c' --port 1 --connect-timeout 100ms x
+	[ "$status" -eq 69 ]
+	# A label of over 63 bytes fails to resolve without a query.
+	run -64 send -u "amqp://u:p@Secret$(printf %064d 0)/c@host:5672" x
+	[[ $output == *'not clear where the password ends'* && $output != *Secret* ]]
+}

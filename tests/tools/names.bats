@@ -51,3 +51,16 @@ setup() { cd "$BATS_TEST_TMPDIR" || return; }
 	done
 	[ "$(depth plain)" = 0 ]
 }
+
+@test "a name with a carriage return or a BOM is used, with a warning" {
+	local q=altered
+	run -0 queue declare "$q"$'\r'
+	[ "$output" = "queue declare: warning: '$q' is followed by a carriage return or newline, which the broker removes, so '$q' is used; check for Windows line endings" ]
+	queue bind "$q" amq.topic '#'
+	emit_log_topic -e amq.topic $'key\r' x
+	[ "$(receive -q "$q" -c 1 -F %r.)" = $'key\r.' ]
+	# 3.13 crashes on a missing queue of such a name.
+	[[ $(peer version) != 3.13.* ]] || declare_queue $'\xef\xbb\xbf'"$q"
+	run -0 send -q $'\xef\xbb\xbf'"$q" x
+	[[ $output == *'starts with a byte order mark (BOM), which counts as part of the name' ]]
+}

@@ -278,3 +278,35 @@ fetches_no_extra() {
 	grep -x 'receive: cannot finish the output: its reader did not take the remaining messages in time' receiver.err
 	await_depth 10 1 "$q"
 }
+
+# The shell's read stops at the body's own newline, and leaves the delimiter in the pipe.
+read_line() { # OPTION...
+	receive -q "$q" -c 1 "$@" | { read -r line && echo "$line"; }
+	return "${PIPESTATUS[0]}"
+}
+
+# bats test_tags=slow
+@test "a message counts as read when only the delimiter is left in the pipe" {
+	for word in one two three four; do echo "$word" | send -q "$q" -; done
+	read -r line < <(receive -q "$q" -c 1)
+	wait $!
+	[ "$line" = one ]
+	run -0 read_line
+	[ "$output" = two ]
+	run -0 read_line -F '%s\n'
+	[ "$output" = three ]
+	run -0 read_line -0
+	[ "$output" = four ]
+	[ "$(depth "$q")" = 0 ]
+}
+
+# bats test_tags=slow
+@test "a message stays if a byte of its body is unread, or nothing of it was read" {
+	printf 'one\n\n' | send -q "$q" -
+	run ! read_line --raw
+	run ! read_line
+	await_depth 10 1 "$q"
+	send -q "$q.empty" - </dev/null
+	run ! bash -o pipefail -c 'receive -q "$1" -c 1 | until read -r -t 0; do :; done' - "$q.empty"
+	await_depth 10 1 "$q.empty"
+}

@@ -112,3 +112,12 @@ setup() { cd "$BATS_TEST_TMPDIR" || return; }
 	[[ $output == *'go home'* && $output != *'call back'* ]]
 	queue purge rmq-delay.512s
 }
+
+# bats test_tags=slow
+@test "--delay with --declare=none creates the delay queues, but not the destination" {
+	local q=undeclared
+	run -67 send -q "$q" --delay 1 --declare=none x
+	queue declare "$q"
+	send -q "$q" --delay 1 --declare=none x
+	[ "$(receive -q "$q" -c 1 -W 60)" = x ]
+}

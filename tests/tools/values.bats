@@ -40,6 +40,14 @@ sent() { # FORMAT OPTION...
 	[ "${lines[1]}" = 1600000000000 ]
 }
 
+@test "a decimal time to live needs a unit" {
+	run -64 send -q "$q" --expiration 60.0 x
+	[[ $output == *'needs a unit'* ]]
+	run -64 queue declare --message-ttl 2.5 "$q"
+	queue declare --message-ttl 2.5s "$q"
+	declare_queue "$q" '{"x-message-ttl":2500}'
+}
+
 @test "queue arguments get the values that another client declares" {
 	queue declare --message-ttl 60000 --expires 1w --max-length-bytes 1MB --arg 'x-max-length = 5' "$q"
 	declare_queue "$q" '{"x-message-ttl":60000,"x-expires":604800000,"x-max-length-bytes":1000000,"x-max-length":5}'

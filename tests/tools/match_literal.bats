@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# Conditions that d2c89ad took literally and 0.3.0 refused.
+# Conditions that the grammar refuses, and that are therefore taken literally.
 # shellcheck disable=SC2154 # variables of run
 # bats file_tags=slow
 
