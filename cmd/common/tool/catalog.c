@@ -66,7 +66,7 @@ static const struct topic {
 	{ "deployment", "rmq-worker", "services under systemd and Kubernetes" },
 	{ "migration", NULL, "moving queues to another broker" },
 	{ "install", NULL, "packages and source builds" },
-	{ "upgrading", NULL, "changes since earlier releases" },
+	{ "upgrading", NULL, "steps after an upgrade" },
 	{ "amqp-tools", NULL, "translating amqp-publish and amqp-consume" },
 	{ "performance", NULL, "measured speed and memory" },
 	{ "design", NULL, "reasons for design decisions" },
