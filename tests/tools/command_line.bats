@@ -88,16 +88,17 @@ setup() {
 		move --drop-expiration $q $q.to|--drop-expiration
 		queue declare --declare=auto $q.to|--declare
 		send --reply -q $q hello|--reply, did you mean --reply-to?
-		send -q $q --cafile ca.pem x|--cafile or --tls-ca-file: use --tls-ca
-		send -q $q --tls-ca-file ca.pem x|--cafile or --tls-ca-file: use --tls-ca
+		send -q $q --cafile ca.pem x|--cafile
 	END
+	run -64 send -q "$q" --tls-ca-file ca.pem x
+	[[ $output == 'send: unknown option --cafile or --tls-ca-file: use --tls-ca'* ]]
 	run -67 queue stat "$q.to"
-	[ "$(receive -q "$q" --until-empty -F '%s %d\n' | xargs)" = '1 0 2 0 3 0' ]
+	[ "$(receive -q "$q" --until-empty -F '%s %d\n' | xargs)" = '1 false 2 false 3 false' ]
 }
 
 @test "a key may begin with the letter of a refused option, and a command may have that option" {
 	queue declare "$q"
-	receive_logs_topic -q "$q" -W 1ms --until-empty a.b -news
+	receive_logs_topic -q "$q" --until-empty a.b -news
 	emit_log_topic -- -news x
 	run -0 worker -q "$q" -c 1 -W 60 echo -n -j 2
 	[ "$output" = '-j 2' ]

@@ -90,7 +90,7 @@ add_readable() {
 
 @test "a failed allocation while decompressing gives 71, and the message stays" {
 	local asan=allocator_may_return_null=1:max_allocation_size_mb=8:log_path=asan
-	ldd "$(command -v receive)" | grep -q asan || skip 'needs the allocator of AddressSanitizer'
+	grep -q __asan_init "$(command -v receive)" || skip 'needs a build with sanitizers'
 	add plain <<<"$prod"
 	ASAN_OPTIONS=$asan receive -q "$q" --peek --grep prod
 	gzip <<<"$prod" | add gzip

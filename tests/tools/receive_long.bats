@@ -134,6 +134,8 @@ make_dead_letter() {
 	[ "$(gzip </dev/null | encoded gzip)" = 'body        empty, decompressed from 20 bytes' ]
 	[[ $(encoded gzipped <body) == $'body        27 bytes of binary data\n  0000  1f 8b'* ]]
 	[[ $(head -c 26 body | encoded gzip) == *$' data, not decompressed: damaged, or in another format\n  0000  1f 8b'* ]]
+	[[ $(cat body - <<<'' | encoded gzip) == 'body        7 bytes of JSON, decompressed from 28 bytes'* ]]
+	[[ $(cat body - <<<x | encoded gzip) == *', not decompressed: it ends with other or damaged data'* ]]
 	head -c 1048576 /dev/zero | gzip >part
 	for _ in {1..128}; do echo part; done | xargs cat | cat - body >large
 	[[ $(encoded gzip <large) == *$' data, not decompressed: more than 128 MiB\n  0000  1f 8b'* ]]

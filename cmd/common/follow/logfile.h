@@ -30,7 +30,7 @@ struct logfile {
 	struct gzip_stream *stream;	/* NULL until compressed data is read */
 	uint64_t	 stream_offset;
 	bool		 verified;	/* logfile_verify() has accepted the gzip checksums */
-	bool		 has_extra_bytes;	/* a read has found the end of the gzip data before the end of the file */
+	bool		 has_extra_bytes;	/* a read has found other bytes after the gzip data */
 };
 
 struct file_info logfile_info(const struct stat *st);
