@@ -236,6 +236,16 @@ install_old_package() {
 	diff <(zcat -f "$archive".{3.gz,2.gz,1} "$archive") <(sed 's/^/nginx.info:/' /var/log/nginx/access.log)
 }
 
+# PCRE2 then interprets a pattern, because its JIT compiler gets no memory.
+@test "--multiline works although the unit forbids executable memory" {
+	has_property "$follower" MemoryDenyWriteExecute yes
+	sed -i 's/^FOLLOW_OPTIONS=/&--multiline ^[0-9] /' /etc/rmq-follow/nginx
+	start_all
+	printf '1 a\n b\n2 c\n' >>/var/log/nginx/access.log
+	await grep -qs ':2 c$' "$archive"
+	[ "$(cat "$archive")" = $'nginx.info:1 a\n b\nnginx.info:2 c' ]
+}
+
 @test "a collector keeps its log when it gets a fixed user, whose group can read it" {
 	start_all
 	ships before

@@ -59,4 +59,8 @@ unavailable() { # REASON
 		tag=v$(sed -n "s/^project(rmq-tools VERSION \([0-9.]*\).*/\1/p" CMakeLists.txt)
 		scripts/release make "$tag"
 		scripts/release check "$tag"'
+	dpkg-deb -x "$fresh"/srv/rmq-tools/dist/rmq-tools_*.deb .
+	zgrep -q 'Zoltan Herczeg' usr/share/doc/rmq-tools/copyright.libpcre2*
+	printf '1 a\n\tb\n2 c\n' | usr/bin/amqp-send -q joined -l --multiline '^\d+(?= )'
+	[ "$(usr/bin/amqp-receive -q joined --until-empty -F '<%s>')" = $'<1 a\n\tb><2 c>' ]
 }

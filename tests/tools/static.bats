@@ -94,6 +94,14 @@ need_management() {
 	[ "$(in_root receive -q static.log --until-empty)" = $'first\nsecond\nthird' ]
 }
 
+@test "the single file has PCRE2, with its license and that of its JIT compiler" {
+	printf '1 a\n\tb\n2 c\n' | in_root rmq send -q static.joined -l --multiline '^\d+(?= )'
+	[ "$(in_root rmq receive -q static.joined --until-empty -F '<%s>')" = $'<1 a\n\tb><2 c>' ]
+	in_root rmq unpack /
+	grep -q 'University of Cambridge' root/share/doc/rmq-tools/licenses/libpcre2
+	grep -q 'Zoltan Herczeg' root/share/doc/rmq-tools/licenses/libpcre2
+}
+
 @test "the notice offers glibc's source, and the SPDX list has the version of every archive that was linked" {
 	in_root rmq unpack /
 	grep -q '^Source offer' root/share/doc/rmq-tools/licenses/NOTICE
