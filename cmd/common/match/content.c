@@ -53,13 +53,6 @@ is_zlib_without_dictionary(struct rmq_bytes body)
 static void
 decompress(struct content *content, struct rmq_bytes body)
 {
-	static const char *const problems[] = {
-		[GZIP_OK] = NULL,
-		[GZIP_EXTRA_BYTES] = "compressed, but ends with other or damaged data",
-		[GZIP_TRUNCATED] = "compressed, but truncated or damaged",
-		[GZIP_DAMAGED] = "compressed, but truncated or damaged",
-		[GZIP_TOO_LARGE] = "compressed, and holds more than 16 MiB",
-	};
 	struct rmq_buffer *storage = &content->storage;
 	enum gzip_result result;
 
@@ -69,10 +62,14 @@ decompress(struct content *content, struct rmq_bytes body)
 	match_require_memory(result != GZIP_NO_MEMORY);
 	if (result == GZIP_OK || result == GZIP_EXTRA_BYTES)
 		content->text = (struct rmq_bytes){ storage->len, storage->data };
-	else if (result != GZIP_TOO_LARGE && !compression_has_gzip_magic(body.data, body.len) &&
-	    !is_probably_zlib(body))
-		return;	/* a text such as "80 items" only begins like zlib */
-	content->problem = problems[result];
+	if (result == GZIP_OK)
+		return;
+	if (result == GZIP_EXTRA_BYTES)
+		content->problem = "compressed, but ends with other or damaged data";
+	else if (result == GZIP_TOO_LARGE)
+		content->problem = "compressed, and holds more than 16 MiB";
+	else if (compression_has_gzip_magic(body.data, body.len) || is_probably_zlib(body))
+		content->problem = "compressed, but truncated or damaged";
 }
 
 static const char *

@@ -53,11 +53,17 @@ class_length(const char *at)
 	return end > 2 && at[end] == ']' && at[end - 1] == at[1] ? end + 1 : 0;
 }
 
+static bool
+is_negated(const char *bracket)
+{
+	return bracket[1] == '!' || bracket[1] == '^';
+}
+
 /* Returns the first member of the bracket expression that begins at `at'.  Even a "]" is a member there. */
 static const char *
 first_member(const char *at)
 {
-	return at[1] == '!' || at[1] == '^' ? at + 2 : at + 1;
+	return is_negated(at) ? at + 2 : at + 1;
 }
 
 /* Returns the "]" that closes the "[" at `at', or NULL if that "[" is a literal. */
@@ -81,7 +87,7 @@ convert_brackets(const char *start, const char *end, FILE *regex)
 {
 	const char *at = first_member(start);
 
-	fputs(at == start + 1 ? "[" : "[^", regex);
+	fputs(is_negated(start) ? "[^" : "[", regex);
 	while (at < end) {
 		size_t len = class_length(at);
 
@@ -107,10 +113,13 @@ convert_brackets(const char *start, const char *end, FILE *regex)
 static void
 convert(const char *at, FILE *regex)
 {
-	if (*at != '*')
+	size_t leading_stars = strspn(at, "*");
+
+	if (leading_stars == 0)
 		fputs("\\A", regex);
-	else if (*(at += strspn(at, "*")) == '\0')
+	else if (at[leading_stars] == '\0')
 		return;
+	at += leading_stars;
 	while (*at != '\0') {
 		const char *end = *at == '[' ? find_closing_bracket(at) : NULL;
 
