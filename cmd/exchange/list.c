@@ -10,6 +10,7 @@
 #include "management/api.h"
 #include "management/text.h"
 #include "order/order.h"
+#include "tool/escape.h"
 #include "tool/glob.h"
 #include "tool/tool.h"
 
@@ -58,6 +59,8 @@ exchange_list(char **operands)
 	bool terminal = isatty(STDOUT_FILENO);
 	json_t *exchanges, *exchange, *expanded = text_check(json_object()), *selected = text_check(json_object());
 
+	glob_check_operand(glob);
+	escape_locale();
 	api_open(order_deadline());
 	exchanges = routes_fetch(false);
 	if (terminal && !json)

@@ -15,6 +15,7 @@
 #include "queue/live.h"
 #include "queue/queue.h"
 #include "queue/statistics.h"
+#include "tool/glob.h"
 #include "tool/tool.h"
 
 enum { CONNECT_MS = 2000 };	/* the time limit for connecting over AMQP, which may be unreachable */
@@ -266,6 +267,7 @@ await_refresh(int64_t deadline)
 int
 queue_list(char **operands)
 {
+	glob_check_operand(operands[0]);
 	order_prepare(&prepared, "queue", LINK_ONE_SHOT);
 	api_open_with(&prepared.config, prepared.deadline);
 	do

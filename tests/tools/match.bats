@@ -27,6 +27,15 @@ peek() { receive --peek -q "$q" "$@"; }
 	[ "$(depth "$q")" -eq 2 ]
 }
 
+@test "an invalid glob for names is refused" {
+	for command in "move --unset [z-a] $q $q.to" "worker -q $q --forward $q.to --unset [z-a] cat" 'queue list [z-a]' \
+		'exchange list [z-a]' 'fleet --select queue=[z-a] prod'; do
+		read -ra words <<<"$command"
+		run -64 "${words[@]}"
+		[[ $output == *'[z-a]: not a valid glob'* ]]
+	done
+}
+
 @test "move --discard deletes only what the filter selects" {
 	move --discard --filter 'region != eu' "$q"
 	move --discard --filter 'body!~*c17*' "$q"

@@ -235,6 +235,15 @@ glob_problem(const char *pattern)
 	return problem;
 }
 
+void
+glob_check_operand(const char *pattern)
+{
+	const char *problem = pattern != NULL ? glob_problem(pattern) : NULL;
+
+	if (problem != NULL)
+		tool_usage("%s: %s", pattern, problem);
+}
+
 bool
 glob_matches(struct rmq_bytes text, const char *pattern)
 {

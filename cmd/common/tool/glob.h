@@ -12,6 +12,7 @@
 
 /* Returns NULL, or what is wrong with a pattern such as "[z-a]".  An invalid pattern matches nothing. */
 const char *glob_problem(const char *pattern);
+void	glob_check_operand(const char *pattern);	/* exits with 64 if it is invalid; accepts NULL */
 /* Each pattern is compiled once, and kept until the exit. */
 bool	glob_matches(struct rmq_bytes text, const char *pattern);
 /* This keeps nothing, and so suits the patterns that arrive in messages. */

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "message/field.h"
+#include "tool/glob.h"
 #include "tool/hint.h"
 #include "worker/outcome/content.h"
 #include "worker/outcome/derive.h"
@@ -33,6 +34,8 @@ derive_add_unset(const struct opt *o, char *arg)
 		return wrong;
 	if (!field_can_go(&field))
 		return "not a header or property";
+	if ((wrong = glob_problem(arg)) != NULL)
+		return wrong;
 	if ((more = reallocarray(unset, nunset + 1, sizeof *more)) == NULL)
 		return opt_no_memory;
 	unset = more;

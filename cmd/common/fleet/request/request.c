@@ -63,7 +63,7 @@ request_select(const struct opt *o, char *arg)
 		return "must be host=, pid=, queue=, state= or health=, with a name or pattern";
 	if (((const struct opt_list *)o->to)->count >= REQUEST_MAX_PATTERNS)
 		return "can be given 100 times at most";
-	return opt_strings(o, arg);
+	return glob_problem(arg) != NULL ? glob_problem(arg) : opt_strings(o, arg);
 }
 
 char *
