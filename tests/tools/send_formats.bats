@@ -165,6 +165,12 @@ rabtap_message() { # BODY
 		iconv -f "$encoding" -t UTF-8 input | send -q "$q" -J
 		has_clean
 	done
+	for encoding in UTF-16LE UTF-16BE; do
+		run -65 send -q "$q" -l < <(printf 'to – 東京\nb\n' | iconv -f UTF-8 -t "$encoding")
+		[[ $output == *"it is $encoding text"* ]]
+		run -65 send -q "$q" -J < <(printf '{"payload":"a"}' | iconv -f UTF-8 -t "$encoding")
+		[[ $output == *"it is $encoding text"* ]]
+	done
 	run -65 emit_log -l <input
 	run -65 work-publish -l -f input --follow=once
 	printf '\xff\xfea' | send -q "$q" -
@@ -174,7 +180,7 @@ rabtap_message() { # BODY
 }
 
 @test "lines with NUL bytes are not taken for UTF-16" {
-	for text in 'A\0B\0C\0D\0' 'A\0B\0C\0D\0\1\2\n\0' '\0\n\0x' 'a\0\nb'; do
+	for text in 'A\0B\0C\0D\0' 'A\0B\0\1\n\0' 'A\0B\0\nC' '\0\n\0\0x' 'a\0\nb'; do
 		printf '%b\n' "$text" >input
 		send -q "$q" -l -f input
 		receive -q "$q" --until-empty | cmp - input
