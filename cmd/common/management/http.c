@@ -283,7 +283,7 @@ explain(CURLcode code, const char *details, struct rmq_error *error)
 	if (is_cut_handshake(code, details))
 		return rmq_fail(error, RMQ_UNAVAILABLE, 0, "the server closed the connection during the TLS handshake");
 	if (code == CURLE_PEER_FAILED_VERIFICATION && strstr(details, "not yet valid") != NULL)
-		return rmq_fail(error, status, 0, "the server's certificate is not yet valid" RMQ_WRONG_CLOCK);
+		return rmq_fail(error, status, 0, "certificate is not yet valid" RMQ_WRONG_CLOCK);
 	if (is_untrusted(code))
 		return rmq_fail(error, status, 0, "%s; pass the server's CA with --tls-ca, in one file with the "
 		    "broker's if they differ", text);
