@@ -76,6 +76,21 @@ add_readable() {
 	[ "$(types --grep $'0\t\n')" = gzip ]
 }
 
+@test "a discard trusts neither a control character nor a part of the text in a compressed body" {
+	local colour=$'\e[31m'
+	gzip <<<"$colour$prod" | add gzip
+	pack bz2 <<<"$colour$prod" | add bzip2
+	add plain <<<"$test"
+	run -1 move --discard --until-done --filter $'body!~*\e*31m*' "$q"
+	[[ $output == *'the body is compressed, and the value has a control character, so its text cannot be tested'* ]]
+	[ "$(types)" = 'gzip bzip2' ]
+	{ printf heartbeat | gzip && printf order; } | add partly
+	run -1 move --discard --until-done --filter body=heartbeat "$q"
+	[ "$(types)" = 'gzip bzip2 partly' ]
+	move --discard --until-done --filter $'body~\x1f\x8b*' "$q"
+	[ "$(types)" = bzip2 ]
+}
+
 @test "bytes after a complete stream do not hide its content" {
 	{ gzip <<<"$prod" && echo; } | add newline
 	{ pack zlib <<<"$prod" && head -c 64 /dev/zero; } | add zeros

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-# Regular expressions and topic patterns where a filter takes a glob or a text.
+# Lists, regular expressions and topic patterns where a filter takes a glob or a text.
 # shellcheck disable=SC2154 # variables of run
 # bats file_tags=anybroker
 
@@ -30,10 +30,11 @@ publish() { send -e amq.topic --message-type "$1" -r "$@"; } # KEY BODY
 		[ "$(receive -q "$q" --peek)" = 'order 17' ]
 	done <<-'END'
 		body!~^order;looks like a regular expression: write a glob for the whole field;--filter 'body!~order*'
+		type!~^order;as in --filter 'type!~*TEXT*';--filter 'type!~*order*'
 		!body~17$;write a glob;--filter '!body~*17'
-		routing-key!~order.#;looks like a topic pattern: write a glob after ~;--filter 'routing-key!~order.*'
+		routing-key!~order.#;looks like a topic pattern: for KEY.#, give one --filter with !=KEY and one with !~KEY.*;--filter routing-key!=order --filter 'routing-key!~order.*'
 		type!=order*;looks like a glob: write ~ for =;--filter 'type!~order*'
-		type!=invoice,order.new;looks like a list: give one --filter for each;--filter type!=invoice --filter type!=order.new
+		type!=invoice,order.new;looks like a list: give one --filter for each value;--filter type!=invoice --filter type!=order.new
 		body!~*order*|*invoice*;give one --filter for each;--filter 'body!~*order*' --filter 'body!~*invoice*'
 	END
 }
@@ -44,12 +45,28 @@ publish() { send -e amq.topic --message-type "$1" -r "$@"; } # KEY BODY
 	run -64 move --discard --filter 'type!=a,b' "$q.missing"
 }
 
-@test "a list in a JSON body is compared with :json" {
-	printf '%s\n' '{"tags":["a","b"]}' '{"tags":["c"]}' | send -l -q "$q"
-	run -64 move --discard --filter '.tags!=["a","b"]' "$q"
-	[[ $output == *'give one --filter for each value, or write NAME:json to compare a JSON list'* ]]
-	move --discard --filter '.tags:json!=["a","b"]' "$q"
-	[ "$(receive -q "$q" --until-empty)" = '{"tags":["a","b"]}' ]
+@test "the advice for a literal value spares the message that has it" {
+	local filter body
+	while read -r filter body; do
+		printf '%s\n' "$body" '{"a":["c"],"s":"x"}' | send -l -q "$q"
+		run -64 move --discard --filter "$filter" "$q"
+		[[ $output =~ 'only if the field itself can have that value, write --filter '(.*)' (see ' ]]
+		echo "$filter: $output"
+		eval "move --discard --filter ${BASH_REMATCH[1]} $q"
+		[ "$(receive -q "$q" --until-empty)" = "$body" ]
+	done <<-'END'
+		body!~MSH|* MSH|1
+		!body~*"a|b"* say "a|b"
+		.s!=a,b {"s":"a,b"}
+		.s!=C:\bin {"s":"C:\\bin"}
+		.a!=["a","b"] {"a":["a","b"]}
+	END
+}
+
+@test "a discard does not compare a word with a JSON list" {
+	send -q "$q" '{"env":"prod"}'
+	run -0 move --discard --filter '.env:json!=["prod","staging"]' "$q"
+	[[ $output == *"'.env' is a string, which cannot be compared with"*'discarded 0 messages'* ]]
 }
 
 @test "a search that selects nothing warns of such a value, and never advises more filters" {
@@ -64,7 +81,7 @@ publish() { send -e amq.topic --message-type "$1" -r "$@"; } # KEY BODY
 		--grep=error|fail;'error|fail' looks like a list: make one run for each value, or use --judge
 		--filter=type=order.new,invoice;make one run for each value
 		--grep=error$;looks like a regular expression: write a glob for the whole field, as in --filter 'body~*TEXT*'
-		--filter=routing-key=order.#;looks like a topic pattern
+		--filter=routing-key=order.#;a topic pattern: write a glob after ~, in which * stands for any text
 		--filter=type=order*;looks like a glob: write ~ for =
 	END
 	for option in --grep=error,fail '--grep=*' '--filter=type="order.new,invoice"'; do

@@ -1,29 +1,15 @@
 /* SPDX-License-Identifier: MIT */
 /* See notation.h. */
 
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "match/jsonscan.h"
+#include "match/memory.h"
 #include "match/notation.h"
+#include "tool/cmdline.h"
 #include "tool/tool.h"
-
-#define OR_QUOTE ", or put a literal value in inner quotes, as in 'NAME!=\"VALUE\"'"
-#define ONE_FILTER_EACH "a list: give one --filter for each value"
-#define ONE_RUN_EACH "a list: make one run for each value, or use --judge"
-#define WRITE_GLOB "a regular expression: write a glob for the whole field, as in "
-#define WRITE_STAR "a topic pattern: write a glob after ~, in which * stands for any text"
-#define WRITE_TILDE "a glob: write ~ for ="
-
-/* All conditions must hold, so several filters can exclude a list of values, but cannot select one. */
-static const struct {
-	const char *negated, *plain;
-} advice[] = {
-	[NOTATION_REGEX] = { WRITE_GLOB "'body!~*TEXT*'" OR_QUOTE, WRITE_GLOB "--filter 'body~*TEXT*'" },
-	[NOTATION_JSON_LIST] = { ONE_FILTER_EACH ", or write NAME:json to compare a JSON list", ONE_RUN_EACH },
-	[NOTATION_LIST] = { ONE_FILTER_EACH OR_QUOTE, ONE_RUN_EACH },
-	[NOTATION_TOPIC] = { WRITE_STAR OR_QUOTE, WRITE_STAR },
-	[NOTATION_GLOB] = { WRITE_TILDE OR_QUOTE, WRITE_TILDE },
-};
 
 static bool
 contains_any(const char *text, const char *const *parts)
@@ -36,7 +22,9 @@ contains_any(const char *text, const char *const *parts)
 static bool
 looks_like_regex(const char *text, bool is_body)
 {
-	static const char *const signs[] = { "(?", "(^", "$)", "\\d", "\\w", "\\s", ".+", "]+", "]{", NULL };
+	static const char *const signs[] = {
+		"(?", "(^", "$)", "\\.", "\\b", "\\d", "\\s", "\\w", ".+", "]+", "]{", NULL
+	};
 	size_t len = strlen(text);
 
 	if (len < 2)
@@ -53,7 +41,7 @@ looks_like_list(const char *text, bool is_body)
 {
 	if (strchr(text, '|') != NULL)
 		return true;
-	return !is_body && (strpbrk(text, ",;") != NULL || strcasestr(text, " or ") != NULL);
+	return !is_body && (strpbrk(text, ",;\n") != NULL || strcasestr(text, " or ") != NULL);
 }
 
 static bool
@@ -62,17 +50,23 @@ looks_like_topic(const char *text, bool is_body)
 	return !is_body && (strcmp(text, "#") == 0 || strstr(text, ".#") != NULL || strstr(text, "#.") != NULL);
 }
 
-enum notation
-notation_of(const struct condition *c)
+/* In "ce:type~order*", the value that matters is the one after the operator, and not the one after the colon. */
+static const struct condition *
+reading_of(const struct condition *c)
 {
+	return !c->operand.typed && c->alternative != NULL && c->alternative->test != TEST_PRESENT ? c->alternative : c;
+}
+
+enum notation
+notation_of(const struct condition *condition)
+{
+	const struct condition *c = reading_of(condition);
 	const char *text = c->operand.text.data;
 	bool is_body = c->selector.kind == SELECTOR_BODY;
 	struct rmq_bytes json;
 
 	if (c->operand.typed || c->test == TEST_PRESENT || c->test >= TEST_LESS)
 		return NOTATION_OURS;
-	if (c->alternative != NULL && c->alternative->test != TEST_PRESENT)	/* as in "ce:type~order*" */
-		return notation_of(c->alternative);
 	json = c->test == TEST_EQUAL ? jsonscan_document(operand_text(&c->operand)) : rmq_bytes(NULL);
 	if (json.data != NULL && jsonscan_type(json) == JSONSCAN_OBJECT)
 		return NOTATION_OURS;
@@ -85,23 +79,77 @@ notation_of(const struct condition *c)
 	return c->test == TEST_EQUAL && strchr(text, '*') != NULL ? NOTATION_GLOB : NOTATION_OURS;
 }
 
-void
-notation_refuse_mistake(const struct condition *c)
+/* Returns a filter on the condition's field, negated like it and quoted for a shell, in static memory. */
+static const char *
+spell_filter(const struct condition *c, const char *type, char symbol, const char *quote, const char *value)
 {
-	enum notation notation = notation_of(c);
+	const char *word;
+	char *filter;
 
-	if (notation != NOTATION_OURS)
-		tool_usage("the filter on '%s' could delete every message, because '%s' looks like %s",
-		    c->selector.name, c->operand.text.data, advice[notation].negated);
+	match_require_memory(asprintf(&filter, "%s%s%s%c%s%s%s", c->selector.name, type, c->negated ? "!" : "", symbol,
+	    quote, value, quote) != -1);
+	word = cmdline_filter(filter, false);
+	free(filter);
+	return word;
+}
+
+/* All conditions must hold, so several filters can exclude a list of values, but cannot select one. */
+static const char *
+advice(const struct condition *c, enum notation notation)
+{
+	static char text[256];
+
+	switch (notation) {
+	case NOTATION_REGEX:
+		snprintf(text, sizeof text, "a regular expression: write a glob for the whole field, as in --filter %s",
+		    spell_filter(c, "", '~', "", "*TEXT*"));
+		return text;
+	case NOTATION_TOPIC:
+		return c->negated ? "a topic pattern: for KEY.#, give one --filter with !=KEY and one with !~KEY.*" :
+		    "a topic pattern: write a glob after ~, in which * stands for any text";
+	case NOTATION_GLOB:
+		return "a glob: write ~ for =";
+	default:
+		return c->negated ? "a list: give one --filter for each value" :
+		    "a list: make one run for each value, or use --judge";
+	}
+}
+
+/* Returns the filter that compares the field with the value as it is written. */
+static const char *
+spell_literally(const struct condition *c, enum notation notation)
+{
+	const char *value = c->operand.text.data;
+	const char *quote = strpbrk(value, "\"\\") != NULL ? "'" : "\"";
+
+	if (notation == NOTATION_JSON_LIST)
+		return spell_filter(c, ":json", '=', "", value);
+	return spell_filter(c, "", c->test == TEST_GLOB ? '~' : '=', quote, value);
+}
+
+void
+notation_refuse_mistake(const struct condition *condition)
+{
+	const struct condition *c = reading_of(condition);
+	enum notation notation = notation_of(c);
+	const char *remedy;
+
+	if (notation == NOTATION_OURS)
+		return;
+	remedy = advice(c, notation);
+	tool_usage("the filter on '%s' could delete every message, because '%s' looks like %s; only if the field "
+	    "itself can have that value, write --filter %s", c->selector.name, c->operand.text.data, remedy,
+	    spell_literally(c, notation));
 }
 
 /* Without a message that had the field, the value cannot be the reason. */
 void
-notation_warn_of_mistake(const struct condition *c)
+notation_warn_of_mistake(const struct condition *condition)
 {
+	const struct condition *c = reading_of(condition);
 	enum notation notation = notation_of(c);
 
-	if (notation != NOTATION_OURS && !c->negated && c->selector.found)
+	if (notation != NOTATION_OURS && !c->negated && condition->selector.found)
 		tool_warn("warning: nothing matched, and '%s' looks like %s", c->operand.text.data,
-		    advice[notation].plain);
+		    advice(c, notation));
 }

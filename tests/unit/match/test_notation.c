@@ -32,7 +32,8 @@ regular_expressions(void **state)
 	(void)state;
 	ASSERT_NOTATION(NOTATION_REGEX, "body!~^order", "body!~done$", "body!~^$", "body!~^(order|invoice)",
 	    "body!~.*a.*b", "body!~order.*", "type!~.*order.*", "body!~(?i)order", ".a!~^x", "id!~\\d+", "id!~[0-9]+",
-	    "id!~[0-9]{4}", "type!~order.+", "type!=^a", "!ce:type~^a");
+	    "id!~[0-9]{4}", "type!~order.+", "type!=^a", "!ce:type~^a", "key!~order\\..*",
+	    "body!~*\\border\\b*");
 	ASSERT_NOTATION(NOTATION_OURS, "routing-key!~order.*", "type!~[^a]*", "body!~*$5*", "body!~*x^2*", "unit!=$",
 	    "body!~*.pdf", "body!~\"^x\"", "type:string!=^a");
 }
@@ -43,7 +44,7 @@ lists(void **state)
 	(void)state;
 	ASSERT_NOTATION(NOTATION_LIST, "env!=a,b", "!env=a, b", "env!=a;b", "env!=a | b", "env!=a OR b", "env!={a,b*}",
 	    "env!~[prod,staging]", "env!=('a', 'b')", "env!=\"a\",\"b\"", ".a!=1,2", "body!=eu|us",
-	    "body!~order\\|invoice", "body!~@(*order* | *invoice*)", "routing-key!~a.*|b.*");
+	    "body!~order\\|invoice", "body!~@(*order* | *invoice*)", "routing-key!~a.*|b.*", "env!=a\nb");
 	ASSERT_NOTATION(NOTATION_JSON_LIST, "env!=[\"a\",\"b\"]", ".a!=[1,2]");
 	ASSERT_NOTATION(NOTATION_OURS, "body!=a,b", "body!~*this or that*", "env!=\"a,b\"", ".a!=\"x,y\"",
 	    ".a:json!=[1,2]", ".a!={\"x\":1,\"y\":2}", ".a!=[1]", "env!=not paid", "env!=");
