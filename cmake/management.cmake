@@ -15,7 +15,7 @@ set(LIBCURL_PREFIX "" CACHE PATH "With STATIC, where the static libcurl is insta
 
 if(MANAGEMENT AND STATIC AND LIBCURL_PREFIX)
   target_include_directories(cmd_management SYSTEM PRIVATE ${LIBCURL_PREFIX}/include)
-  target_link_libraries(cmd_management PRIVATE ${LIBCURL_PREFIX}/lib/libcurl.a ${ZLIB} ${OPENSSL})
+  target_link_libraries(cmd_management PRIVATE ${LIBCURL_PREFIX}/lib/libcurl.a ${LIBZ} ${OPENSSL})
   target_compile_definitions(cmd_management PRIVATE LIBCURL_LINKED)
   return()
 endif()
