@@ -41,6 +41,7 @@ receiver_keeps_lock() { # OUTPUT OPTION...
 @test "a receiver keeps the lock with -o" { receiver_keeps_lock /dev/null -o out; }
 
 @test "a resumed batch keeps the lock" {
+	queue declare "$q"
 	spawn server rpc-server -q "$q" -c 2 cat
 	echo a >in
 	rpc-call -q "$q" -l -f in --checkpoint state --reject-file failed -W 60 >>out
