@@ -87,6 +87,7 @@ queue_has_bytes() { cmp <(printf %b "$1") <(receive -q "$q" --until-empty -F '%r
 }
 
 @test "a resumed batch ends NULs in its output with one newline" {
+	queue declare "$q"
 	spawn server rpc-server -q "$q" cat
 	for line in a b; do
 		echo "$line" >>in
