@@ -23,7 +23,7 @@ check_quantities(const char *text)
 		quantity_format_size(value, printed, sizeof printed);
 		FUZZ_CHECK(quantity_size(printed, &again) == NULL && again == value);
 	}
-	FUZZ_CHECK(quantity_milliseconds(text, &value) != NULL || value >= 0);
+	FUZZ_CHECK(quantity_ttl(text, &value) != NULL || value >= 0);
 	FUZZ_CHECK(quantity_rate(text, &value) != NULL || value > 0);
 	FUZZ_CHECK(quantity_pace(text, &value) != NULL || value > 0);
 }

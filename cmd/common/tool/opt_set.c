@@ -139,9 +139,9 @@ opt_seconds(const struct opt *o, char *arg)
 }
 
 const char *
-opt_milliseconds(const struct opt *o, char *arg)
+opt_ttl(const struct opt *o, char *arg)
 {
-	return store_quantity(o, arg, quantity_milliseconds, quantity_format_duration);
+	return store_quantity(o, arg, quantity_ttl, quantity_format_duration);
 }
 
 /* After an optional argument, "5 minutes" is message text. */
