@@ -285,7 +285,8 @@ read_message(struct parsed *p, const struct json_reader *r)
 	if (!convert_if_foreign(p, r) || !check_members(r, p->json))
 		return false;
 	to->received_at = (int64_t)(json_number_value(json_object_get(p->json, "received_at")) * 1000 + 0.5);
-	to->has_properties = json_object_get(p->json, "properties") != NULL;
+	to->has_saved_properties = json_object_get(p->json, "properties") != NULL &&
+	    json_object_get(p->json, "redelivered") != NULL;
 	to->undefined_header = json_object_get(p->json, "message_count") != NULL &&
 	    contains_undefined(json_object_get(json_object_get(p->json, "properties"), "headers"));
 	return read_address(r, "exchange", p->json, &to->exchange) &&
