@@ -42,11 +42,11 @@ check_temporary(void)
 }
 
 /*
- * Asks the broker for the exchange's type.  SIGUSR1 and SIGUSR2 stay pending until the main loop catches them.  A
+ * Precedes a question to the broker.  SIGUSR1 and SIGUSR2 stay pending until the main loop catches them.  A
  * request to stop is left fatal with --setup, whose unfinished work must not exit with 0.
  */
 static void
-find_type(const struct rmq_config *config)
+prepare_signals(void)
 {
 	sigset_t deferred;
 
@@ -56,7 +56,6 @@ find_type(const struct rmq_config *config)
 	sigprocmask(SIG_BLOCK, &deferred, NULL);
 	if (!policy_options.setup)
 		loop_catch_end();
-	tap_find_type(&tap, config);
 }
 
 const struct tap *
@@ -76,11 +75,17 @@ binding_choose(const struct rmq_config *config, const struct opt_list *queues)
 	tap.queue = queues->count > 0 ? queues->items[0] : NULL;
 	tap.keys = keys.items;
 	tap.nkeys = tap.noptions = keys.count;
-	if (tap_needs_type(&tap))
-		find_type(config);
+	if (tap_needs_type(&tap)) {
+		prepare_signals();
+		tap_find_type(&tap, config);
+	}
 	tap_check(&tap);
 	if (tap.kind == TAP_HEADERS)
 		tool_usage("a headers exchange ignores keys; use -q QUEUE without -e and -r, after: "
 		    "queue bind QUEUE %s --arg NAME=VALUE", cmdline_word(tap.exchange));
+	if (tap_takes_all_unasked(&tap)) {
+		prepare_signals();
+		tap_check_alternate(&tap, config);
+	}
 	return &tap;
 }

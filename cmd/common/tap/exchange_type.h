@@ -10,7 +10,10 @@
  * exits with an error if that is NULL.  Also exits if the broker cannot be reached.
  */
 const char *exchange_type_find(const struct rmq_config *config, const char *exchange, const char *if_missing);
-/* Finds out all that AMQP can reveal, whatever --declare says.  Exits if the exchange or the broker is not there. */
-struct rmq_exchange_facts exchange_type_facts(const struct rmq_config *config, const char *exchange);
+/*
+ * Finds out all that AMQP can reveal, whatever --declare says.  Exits if the broker is not there.  Nothing is known of
+ * a missing exchange, unless `must_exist' makes that an error.
+ */
+struct rmq_exchange_facts exchange_type_facts(const struct rmq_config *config, const char *exchange, bool must_exist);
 
 #endif
