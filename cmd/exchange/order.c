@@ -6,8 +6,10 @@
 #include <unistd.h>
 
 #include "exchange/exchange.h"
+#include "loop/status.h"
 #include "order/order.h"
 #include "tool/escape.h"
+#include "tool/glob.h"
 #include "tool/tool.h"
 
 static bool if_unused;
@@ -25,6 +27,23 @@ exchange_check(const char *name)
 		tool_usage("an exchange needs a name; the default exchange always exists and cannot be changed");
 }
 
+/* The broker reports success for an exchange that does not exist. */
+static int
+delete_exchange(struct order_session *s, const char *name)
+{
+	struct rmq_event e;
+
+	if (glob_has_wildcard(name)) {
+		rmq_look_at_exchange(s->mq, name);
+		if (!order_answer(s, &e))
+			return order_unanswered(s, "delete", name, EX_UNAVAILABLE);
+		if (e.code == REPLY_NOT_FOUND)
+			return order_refuse_pattern(s, name);
+	}
+	rmq_delete_exchange(s->mq, name, if_unused);
+	return order_done(s, "delete", name);
+}
+
 int
 exchange_delete(char **operands)
 {
@@ -32,8 +51,7 @@ exchange_delete(char **operands)
 
 	exchange_check(operands[0]);
 	order_open(&s, "exchange", LINK_ONE_SHOT);
-	rmq_delete_exchange(s.mq, operands[0], if_unused);
-	return order_close(&s, order_done(&s, "delete", operands[0]));
+	return order_close(&s, delete_exchange(&s, operands[0]));
 }
 
 /* The name comes from our own command line, so it is escaped only where it could do harm. */

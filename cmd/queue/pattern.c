@@ -12,6 +12,7 @@
 #include "management/text.h"
 #include "message/name.h"
 #include "queue/pattern.h"
+#include "tool/glob.h"
 #include "tool/tool.h"
 
 #define QUERY "disable_stats=true&columns=vhost,name,type,exclusive"
@@ -45,7 +46,7 @@ classify(struct order_session *s, const char *operand)
 	struct rmq_event e;
 	json_t *row = NULL;
 
-	if (strpbrk(operand, PATTERN_CHARACTERS) == NULL)
+	if (!glob_has_wildcard(operand))
 		return OPERAND_NAME;
 	if (!s->connected && !order_await(s, RMQ_READY, -1, &e))
 		return OPERAND_UNANSWERED;
@@ -106,7 +107,7 @@ pattern_select(struct order_session *s, char **operands, struct selection *selec
 	selection->matches = text_check(json_object());
 	selection->count = 0;
 	for (char **operand = operands; *operand != NULL; operand++) {
-		if (strpbrk(*operand, PATTERN_CHARACTERS) != NULL)
+		if (glob_has_wildcard(*operand))
 			name_strip(*operand);
 		record(selection, *operand);
 	}

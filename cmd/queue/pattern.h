@@ -7,8 +7,6 @@
 
 #include "order/order.h"
 
-#define PATTERN_CHARACTERS "*?["
-
 struct selected_queue {
 	const char	*name;
 	bool		 matched;	/* a glob matched the queue, so it is no error if it has vanished since */

@@ -46,6 +46,21 @@ api_open_with(const struct rmq_config *config, int64_t deadline)
 	api.endpoints = endpoint_list(&api.config, connect_management_url(), &api.count);
 }
 
+bool
+api_try_open(const struct rmq_config *config, int64_t end)
+{
+	const char *url = connect_management_url();
+
+	if (url != NULL && endpoint_problem(config, url) != NULL)
+		return false;
+	api_open_with(config, end);
+	api.end = end;
+	for (size_t i = 0; i < api.count; i++)
+		if (api.endpoints[i].unverified != NULL)
+			return false;
+	return http_available();
+}
+
 const char *
 api_address(void)
 {

@@ -42,6 +42,11 @@ extern const char api_no_vhost[];	/* pass as .vhost for a request whose path has
 void	 api_open(int64_t deadline);
 /* Like api_open(), for a caller that already has the result of connect_config(). */
 void	 api_open_with(const struct rmq_config *config, int64_t deadline);
+/*
+ * Like api_open_with(), for optional requests, which are abandoned at the time `end'.  Returns false if there is no
+ * libcurl, if the user's URL is unusable, or if the API's address would be only a guess.
+ */
+bool	 api_try_open(const struct rmq_config *config, int64_t end);
 const char *api_address(void);		/* the API's current URL without a login, for messages */
 /*
  * Sets the command's time limit, which errors name after the deadline, and a time at which all requests are abandoned.

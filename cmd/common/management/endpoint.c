@@ -41,12 +41,6 @@ derive(const struct rmq_uri *u, const struct rmq_host *amqp)
 	};
 }
 
-static _Noreturn void
-refuse(const char *reason)
-{
-	tool_fail(EX_CONFIG, "cannot use the management URL: %s", reason);
-}
-
 /* Whether a management URL has its own password, in which case the broker's login is not sent to it. */
 static bool
 has_password(const char *authority)
@@ -56,20 +50,26 @@ has_password(const char *authority)
 	return at != NULL && authority + strcspn(authority, ":") < at;
 }
 
-static size_t
-scheme_length(const struct rmq_uri *u, const char *url)
+static bool
+is_https(const char *url)
 {
-	if (strncasecmp(url, "https://", strlen("https://")) == 0) {
-		if (!u->tls && u->verify == 0)
-			tool_warn("warning: the broker's certificate is not verified");
-		return strlen("https://");
-	}
-	if (strncasecmp(url, "http://", strlen("http://")) != 0)
-		refuse("it must begin with http:// or https://");
-	if (u->tls && !has_password(url + strlen("http://")))
-		refuse("the login of an amqps:// URL is never sent over http://; use https://, "
-		    "or give this URL a user and password of its own");
-	return strlen("http://");
+	return strncasecmp(url, "https://", strlen("https://")) == 0;
+}
+
+const char *
+endpoint_problem(const struct rmq_config *config, const char *url)
+{
+	const char *host, *at;
+
+	if (!is_https(url) && strncasecmp(url, "http://", strlen("http://")) != 0)
+		return "it must begin with http:// or https://";
+	host = strstr(url, "://") + strlen("://");
+	if (!is_https(url) && config->uris->tls && !has_password(host))
+		return "the login of an amqps:// URL is never sent over http://; use https://, "
+		    "or give this URL a user and password of its own";
+	if ((at = strrchr(host, '@')) != NULL && at != host + strcspn(host, "/?#@"))
+		return "a / ? # or @ in its password must be percent-encoded";
+	return strcspn(at != NULL ? at + 1 : host, "/?#") == 0 ? "it names no host" : NULL;
 }
 
 static void
@@ -108,17 +108,15 @@ static struct endpoint
 parse(const struct rmq_config *config, const char *url)
 {
 	const struct rmq_uri *u = config->uris;
-	size_t scheme = scheme_length(u, url);
+	size_t scheme = strlen(is_https(url) ? "https://" : "http://");
 	char *copy = text_check(strdup(url)), *host = copy + scheme, *at = strrchr(host, '@');
 	struct endpoint endpoint;
 	struct text label;
 
-	if (at != NULL && at != host + strcspn(host, "/?#@"))
-		refuse("a / ? # or @ in its password must be percent-encoded");
+	if (is_https(url) && !u->tls && u->verify == 0)
+		tool_warn("warning: the broker's certificate is not verified");
 	host = at != NULL ? at + 1 : host;
 	host[strcspn(host, "?#")] = '\0';
-	if (*host == '\0' || *host == '/')
-		refuse("it names no host");
 	remove_suffix(host, "/");
 	remove_suffix(host, "/api");
 	fprintf(text_open(&label), "%.*s%s", (int)scheme, url, host);
@@ -135,6 +133,10 @@ endpoint_list(const struct rmq_config *config, const char *url, size_t *count)
 
 	*count = 0;
 	if (url != NULL) {
+		const char *problem = endpoint_problem(config, url);
+
+		if (problem != NULL)
+			tool_fail(EX_CONFIG, "cannot use the management URL: %s", problem);
 		list = text_check(malloc(sizeof *list));
 		list[(*count)++] = parse(config, url);
 		return list;

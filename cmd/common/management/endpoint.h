@@ -18,6 +18,7 @@ struct endpoint {
 	const struct rmq_host *unverified;
 };
 
+const char *endpoint_problem(const struct rmq_config *config, const char *url);	/* NULL: the user's URL is usable */
 /*
  * Returns one endpoint for the user's `url', or if that is NULL, one for each of the broker's hosts.  Exits with status
  * 78 if `url' is unusable.

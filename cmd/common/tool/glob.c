@@ -260,3 +260,9 @@ glob_matches_once(struct rmq_bytes text, const char *pattern)
 	pcre2_code_free(glob.for_utf8);
 	return result;
 }
+
+bool
+glob_has_wildcard(const char *text)
+{
+	return strpbrk(text, "*?[") != NULL;
+}

@@ -10,6 +10,7 @@
 
 #include <rmq.h>
 
+bool	glob_has_wildcard(const char *text);	/* whether it has *, ? or [ */
 /* Returns NULL, or what is wrong with a pattern such as "[z-a]".  An invalid pattern matches nothing. */
 const char *glob_problem(const char *pattern);
 void	glob_check_operand(const char *pattern);	/* exits with 64 if it is invalid; accepts NULL */
