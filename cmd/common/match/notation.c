@@ -9,6 +9,7 @@
 #include "match/memory.h"
 #include "match/notation.h"
 #include "tool/cmdline.h"
+#include "tool/glob.h"
 #include "tool/tool.h"
 
 static bool
@@ -76,6 +77,8 @@ notation_of(const struct condition *condition)
 		return json.data != NULL && jsonscan_type(json) == JSONSCAN_ARRAY ? NOTATION_JSON_LIST : NOTATION_LIST;
 	if (looks_like_topic(text, is_body))
 		return NOTATION_TOPIC;
+	if (is_body && c->test == TEST_GLOB && !glob_has_wildcard(text))
+		return NOTATION_SUBSTRING;
 	return c->test == TEST_EQUAL && strchr(text, '*') != NULL ? NOTATION_GLOB : NOTATION_OURS;
 }
 
@@ -104,6 +107,10 @@ advice(const struct condition *c, enum notation notation)
 		snprintf(text, sizeof text, "a regular expression: write a glob for the whole field, as in --filter %s",
 		    spell_filter(c, "", '~', "", "*TEXT*"));
 		return text;
+	case NOTATION_SUBSTRING:
+		snprintf(text, sizeof text, "a part of the body: write a glob for all of it, as in --filter %s",
+		    spell_filter(c, "", '~', "", "*TEXT*"));
+		return text;
 	case NOTATION_TOPIC:
 		return c->negated ? "a topic pattern: for KEY.#, give one --filter with !=KEY and one with !~KEY.*" :
 		    "a topic pattern: write a glob after ~, in which * stands for any text";
@@ -115,20 +122,40 @@ advice(const struct condition *c, enum notation notation)
 	}
 }
 
+/* Returns the glob for a body that contains the text.  The caller frees it. */
+static char *
+glob_for_text(const char *text)
+{
+	struct rmq_buffer glob = { 0 };
+
+	match_append(&glob, "*", 1);
+	for (; *text != '\0'; text++) {
+		if (strchr("\\*?[]", *text) != NULL)
+			match_append(&glob, "\\", 1);
+		match_append(&glob, text, 1);
+	}
+	match_append(&glob, "*", 1);
+	return glob.data;
+}
+
 /* Returns the filter that compares the field with the value as it is written. */
 static const char *
 spell_literally(const struct condition *c, enum notation notation)
 {
-	const char *value = c->operand.text.data;
-	const char *quote = strpbrk(value, "\"\\") != NULL ? "'" : "\"";
+	char *glob = c->test == TEST_CONTAINS ? glob_for_text(c->operand.text.data) : NULL;
+	const char *value = glob != NULL ? glob : c->operand.text.data;
+	const char *quote = strpbrk(value, "\"\\") != NULL ? "'" : "\"", *filter;
 
 	if (notation == NOTATION_JSON_LIST)
-		return spell_filter(c, ":json", '=', "", value);
-	return spell_filter(c, "", c->test == TEST_GLOB ? '~' : '=', quote, value);
+		filter = spell_filter(c, ":json", '=', "", value);
+	else
+		filter = spell_filter(c, "", c->test == TEST_EQUAL ? '=' : '~', quote, value);
+	free(glob);
+	return filter;
 }
 
 void
-notation_refuse_mistake(const struct condition *condition)
+notation_refuse_mistake(const struct condition *condition, const char *harm)
 {
 	const struct condition *c = reading_of(condition);
 	enum notation notation = notation_of(c);
@@ -137,8 +164,8 @@ notation_refuse_mistake(const struct condition *condition)
 	if (notation == NOTATION_OURS)
 		return;
 	remedy = advice(c, notation);
-	tool_usage("the filter on '%s' could delete every message, because '%s' looks like %s; only if the field "
-	    "itself can have that value, write --filter %s", c->selector.name, c->operand.text.data, remedy,
+	tool_usage("the filter on '%s' could %s, because '%s' looks like %s; only if the field itself can have that "
+	    "value, write --filter %s", c->selector.name, harm, c->operand.text.data, remedy,
 	    spell_literally(c, notation));
 }
 

@@ -16,11 +16,13 @@ enum notation {
 	NOTATION_JSON_LIST,	/* ["a","b"] */
 	NOTATION_LIST,		/* a,b */
 	NOTATION_TOPIC,		/* order.# */
+	NOTATION_SUBSTRING,	/* order after "body~" */
 	NOTATION_GLOB		/* order* after "=" */
 };
 
 enum notation notation_of(const struct condition *condition);
-void	notation_refuse_mistake(const struct condition *condition);	/* for a negated one; may exit with 64 */
+/* Exits with 64 unless the notation is ours.  `harm' says what the condition could do, as "delete every message". */
+void	notation_refuse_mistake(const struct condition *condition, const char *harm);
 void	notation_warn_of_mistake(const struct condition *condition);	/* after a run in which nothing matched */
 
 #endif
