@@ -124,8 +124,7 @@ batch_run(struct worker *w, struct task *first)
 
 	if (t == NULL)
 		return;
-	if (tool_has_terminal())
-		batch_warn_of_delimiter(t);
+	batch_warn_of_delimiter(t);
 	file = job_nameless_file();
 	if (file != -1 && write_input(w, t, file))
 		run_batch(w, t, file);

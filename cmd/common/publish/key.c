@@ -172,10 +172,11 @@ key_skips(struct rmq_bytes record)
 	    (delimiter.len == 0 || memmem(record.data, record.len, delimiter.data, delimiter.len) == NULL);
 }
 
+/* A few lines may all lack the field, but a similar name shows that they went to the wrong key. */
 void
 key_end(void)
 {
-	if (tool_has_terminal() && !warned_of_dots)
+	if ((tool_has_terminal() || field.nearest.name.len > 0) && !warned_of_dots)
 		selector_report(&field);
 	selector_free(&field);
 }
