@@ -37,12 +37,13 @@ delimiter(void)
 	return work_input_options.batch_format == BATCH_NUL ? '\0' : '\n';
 }
 
-void
-batch_warn_of_delimiter(const struct task *first)
+/* Warns, once in a run, if a body of this batch has the delimiter before its last byte. */
+static void
+warn_of_delimiter(const struct task *first)
 {
 	static bool warned;
 
-	if (turns_options.batch == 0 || work_input_options.batch_format == BATCH_ENVELOPES)
+	if (work_input_options.batch_format == BATCH_ENVELOPES)
 		return;
 	for (const struct task *t = first; t != NULL && !warned; t = t->joined) {
 		struct rmq_bytes body = t->delivery.body;
@@ -124,7 +125,7 @@ batch_run(struct worker *w, struct task *first)
 
 	if (t == NULL)
 		return;
-	batch_warn_of_delimiter(t);
+	warn_of_delimiter(t);
 	file = job_nameless_file();
 	if (file != -1 && write_input(w, t, file))
 		run_batch(w, t, file);

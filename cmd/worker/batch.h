@@ -16,7 +16,5 @@ struct worker;
 struct task	*batch_next(const struct worker *);	/* the first of those whose command may start; NULL: none */
 int64_t		 batch_time(const struct worker *);	/* when there is one if nothing more comes, -1: never */
 void		 batch_run(struct worker *, struct task *first);
-/* Warns, once in a run, if a body of this batch has the delimiter before its last byte. */
-void		 batch_warn_of_delimiter(const struct task *first);
 
 #endif
