@@ -12,7 +12,7 @@ enum {
 	LINES = 1 << 0, JSON = 1 << 1, FOLLOW = 1 << 2, PIPE = 1 << 3, SPOOL = 1 << 4, SKIP = 1 << 5, REJECTS = 1 << 6,
 	PACE = 1 << 7, DELAY = 1 << 8, EXCLUSIVE = 1 << 9, CHECKPOINT = 1 << 10, ANY_KEY = 1 << 11,
 	ANY_EXCHANGE = 1 << 12, EMITTER = 1 << 13, EAGER = 1 << 14, LIMITED = 1 << 15, OBSERVED = 1 << 16,
-	KEEP = 1 << 17, RESTORE = 1 << 18, WILDCARD = 1 << 19
+	KEEP = 1 << 17, RESTORE = 1 << 18, WILDCARD = 1 << 19, OWN_KEYS = 1 << 20
 };
 
 static struct plan_facts
@@ -32,6 +32,7 @@ facts_of(int set)
 		    .route = set & EMITTER ? ROUTE_WARN : ROUTE_YES },
 		.strict_route = ROUTE_YES, .one_shot = !lines, .delayed = set & DELAY, .exclusive = set & EXCLUSIVE,
 		.delivery_limit = set & LIMITED, .piped_records = set & PIPE, .observed = set & OBSERVED,
+		.own_keys = set & OWN_KEYS,
 	};
 }
 
@@ -124,7 +125,9 @@ route_and_retries_follow_the_destination(void **state)
 		{ EMITTER | OBSERVED,            ROUTE_WARN, RMQ_RETRY_DENIED,     .verbose = true },
 		{ EMITTER | KEEP,                ROUTE_WARN, RMQ_RETRY_DENIED,     .verbose = true },
 		{ EMITTER | FOLLOW,              ROUTE_WARN, RMQ_RETRY_DENIED,     .verbose = true },
-		{ EMITTER | LINES | CHECKPOINT,  ROUTE_WARN, RMQ_RETRY_DENIED },
+		{ EMITTER | SPOOL,               ROUTE_YES,  RMQ_RETRY_UNROUTABLE },
+		{ EMITTER | LINES | CHECKPOINT,  ROUTE_YES,  RMQ_RETRY_UNROUTABLE },
+		{ EMITTER | LINES | CHECKPOINT | OWN_KEYS | ANY_KEY, ROUTE_WARN, RMQ_RETRY_EXCHANGE },
 		{ EMITTER | FOLLOW | CHECKPOINT, ROUTE_YES,  RMQ_RETRY_UNROUTABLE, .verbose = true },
 	};
 

@@ -128,9 +128,8 @@ static void
 names(void **state)
 {
 	(void)state;
-	assert_int_equal(run("/usr/bin/emit-log", "a", "-e", NULL), 0);
-	prints("emit-log: warning: '-e' is not read as an option: options go before all other words\n"
-	    "emit-log: fanout logs, 2: a\n");
+	assert_int_equal(run("/usr/bin/emit-log", "a", "-e", NULL), 64);
+	prints("emit-log: '-e' is misplaced: put it before all other words, or put -- there to send it as text\n");
 	run("emit-log", "--", "a", "-e", NULL);
 	prints("emit-log: fanout logs, 2: a\n");
 	run("emit_log", NULL);
