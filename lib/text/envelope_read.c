@@ -281,12 +281,13 @@ static bool
 read_message(struct parsed *p, const struct json_reader *r)
 {
 	struct rmq_envelope *to = &p->envelope;
+	bool is_foreign_dump = json_object_get(p->json, "payload") == NULL;
 
 	if (!convert_if_foreign(p, r) || !check_members(r, p->json))
 		return false;
 	to->received_at = (int64_t)(json_number_value(json_object_get(p->json, "received_at")) * 1000 + 0.5);
 	to->has_saved_properties = json_object_get(p->json, "properties") != NULL &&
-	    json_object_get(p->json, "redelivered") != NULL;
+	    (is_foreign_dump || json_object_get(p->json, "redelivered") != NULL);
 	to->undefined_header = json_object_get(p->json, "message_count") != NULL &&
 	    contains_undefined(json_object_get(json_object_get(p->json, "properties"), "headers"));
 	return read_address(r, "exchange", p->json, &to->exchange) &&

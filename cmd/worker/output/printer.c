@@ -340,6 +340,13 @@ printer_may_get_more(const struct printer *p)
 	return may_get_more(p, &p->out) || may_get_more(p, &p->err);
 }
 
+bool
+printer_is_held_up(const struct printer *p)
+{
+	return (p->out.error == 0 && p->out.written < p->out.added) ||
+	    (p->err.error == 0 && p->err.written < p->err.added);
+}
+
 void
 printer_close_pipes(struct printer *p)
 {

@@ -70,6 +70,7 @@ void	*printer_next_finished(struct printer *printer);	/* the owner of a written 
 bool	printer_is_blocked(const struct printer *printer);	/* errors or handlers' lines have no room for now */
 bool	printer_has_pending(const struct printer *printer);	/* the errors of ended commands are not all written */
 bool	printer_may_get_more(const struct printer *printer);	/* some pipe is open, or its bytes are not written */
+bool	printer_is_held_up(const struct printer *printer);	/* whether lines wait for a slow reader */
 void	printer_close_pipes(struct printer *printer);		/* writes their unfinished lines, if there is room */
 
 /*
