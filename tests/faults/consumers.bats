@@ -26,7 +26,7 @@ cut_off() { # STATUS PROGRAM ARG...
 	for limit in 4 16 64; do
 		spawn_proxy
 		start=$SECONDS
-		spawn it "$@" -u "$through$vhost" -q "$q" -W "$limit"
+		spawn it "$1" -u "$through$vhost" -q "$q" -W "$limit" "${@:2}"
 		queue wait -W "$limit" --consumers 1 "$q" || true
 		kill -KILL "$proxy_pid"
 		wait "$proxy_pid" || true
@@ -42,7 +42,7 @@ cut_off() { # STATUS PROGRAM ARG...
 	cut_off 0 receive
 	refused="stopped while disconnected: cannot connect to 127.0.0.1:$(cat proxy.out): Connection refused"
 	[ "$(tail -n 1 it.err)" = "receive: $refused" ]
-	cut_off 0 worker
+	cut_off 0 worker true
 	refused="stopped while disconnected: cannot connect to 127.0.0.1:$(cat proxy.out): Connection refused"
 	[ "$(tail -n 1 it.err)" = "worker: $refused" ]
 }
@@ -83,7 +83,7 @@ pause_leader() { # LINE COMMAND...
 	cut_off 1 receive -c 3
 	why="there is no connection: cannot connect to 127.0.0.1:$(cat proxy.out): Connection refused"
 	[ "$(tail -n 1 it.err)" = "receive: no message arrived within $limit s; disconnected: ${why#*connection: }" ]
-	cut_off 1 worker -c 3
+	cut_off 1 worker -c 3 true
 	why="there is no connection: cannot connect to 127.0.0.1:$(cat proxy.out): Connection refused"
 	[ "$(tail -n 1 it.err)" = "worker: no message arrived; disconnected: ${why#*connection: }" ]
 }

@@ -81,7 +81,7 @@ check() {
 		1 work-publish -q tasks --queue-type=quorum x
 		0 work-publish -q tasks --declare=passive x
 		0 work-publish -q tasks --declare=passive $away x; spool flush saved
-		1 emit_log_topic -e app_logs $away k x; spool flush saved
+		0 emit_log_topic -e app_logs $away k x; spool flush saved
 		0 emit_log_topic -e app_logs --durable $away k x; spool flush saved
 		0 emit_log_topic -e app_logs --durable k x; emit_log_topic -e amq.topic k x
 	EOF

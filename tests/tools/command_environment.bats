@@ -13,7 +13,7 @@ setup_file() {
 setup() {
 	cd "$BATS_TEST_TMPDIR" || return
 	q=environment_$BATS_TEST_NUMBER other=${AMQP_URL}_other
-	ignored='AMQP_URL is set, so AMQP_CONTEXT=other is ignored'
+	both='both AMQP_URL and AMQP_CONTEXT are set'
 	export XDG_CONFIG_HOME=$PWD no_proxy='*'
 }
 
@@ -47,7 +47,7 @@ in_expect() { # CODE [OPTION...]
 		RABBITMQ_URL=$other send -q $q variable
 		AMQP_CONTEXT=other expect -W 60 -q $q --body nested -- send -q $q nested
 		send -u \"\$AMQP_URL\" -q $q default"
-	[[ $output != *"$ignored"* ]]
+	[[ $output != *"$both"* ]]
 	[ "$(receive -u "$other" -q "$q" --until-empty | sort | xargs)" = 'context nested variable' ]
 	[ "$(receive -q "$q" --until-empty)" = default ]
 }
@@ -61,27 +61,28 @@ in_expect() { # CODE [OPTION...]
 	run -1 grep default.invalid inner
 }
 
-@test "a URL that the user passes on overrides the command's context, with a warning" {
+@test "a URL that the user passes on is refused beside the command's own context" {
 	write_config
 	line="AMQP_CONTEXT=other send -q $q x"
-	run -0 in_expect "$line" -u "$AMQP_URL"
-	[[ $output == *"$ignored"* ]]
-	run -0 worker -q "$q" -c 1 --pass-url -- sh -c "$line"
-	[[ $output == *"$ignored"* ]]
+	run -1 in_expect "$line" -u "$AMQP_URL"
+	[[ $output == *"$both"* ]]
+	send -q "$q" job
+	run -1 worker -q "$q" -c 1 --pass-url -- sh -c "$line"
+	[[ $output == *"$both"* ]]
 	run -67 queue stat -u "$other" "$q"
 	run -0 worker -q "$q" -c 1 -- sh -c "$line"
 	[ "$(receive -u "$other" -q "$q" --until-empty)" = x ]
 }
 
 # bats test_tags=slow
-@test "AMQP_CONTEXT does not lead out of a sandbox, and only the command's own gets a warning" {
+@test "AMQP_CONTEXT does not lead out of a sandbox, and only the command's own is refused" {
 	need_control management
 	write_config
 	AMQP_MANAGEMENT_URL=$("$broker" management-url)
 	export AMQP_MANAGEMENT_URL
-	run -0 in_expect "sandbox env AMQP_CONTEXT=other send -q $q x"
-	[[ $output == *"$ignored"* ]]
+	run -1 in_expect "sandbox env AMQP_CONTEXT=other send -q $q x"
+	[[ $output == *"$both"* ]]
 	run -0 on_terminal "AMQP_URL= AMQP_CONTEXT=other sandbox -- send -q $q x"
-	[[ $output != *"$ignored"* ]]
+	[[ $output != *"$both"* ]]
 	run -67 queue stat -u "$other" "$q"
 }

@@ -25,24 +25,16 @@ tries() { # ADDRESS ARG...
 	[[ ${lines[-1]} == *"$1: "* ]]
 }
 
-@test "an empty --context or --server is ignored with a warning" {
+@test "an empty server is refused on the command line, and ignored in a configuration" {
 	for option in --context --server --host; do
-		AMQP_URL=amqp://127.0.0.4:4 tries 127.0.0.4:4 purge "$option" '' q
-		[ "${lines[0]}" = "rmq queue purge: warning: ${option/host/server} is empty, so it is ignored" ]
-		tries 127.0.0.4:4 purge -u amqp://127.0.0.4:4 "$option=" q
-		AMQP_URL='' AMQP_CONTEXT=other tries 127.0.0.2:2 purge "$option=" q
-		tries 127.0.0.3:3 purge --context parts "$option=" q
-		[ "${#lines[@]}" -eq 2 ]
-		AMQP_MANAGEMENT_URL=http://127.0.0.5:5 tries 127.0.0.5:5 list "$option="
-		AMQP_URL='' tries localhost:5672 purge "$option=" q
+		run -64 rmq queue purge "$option" '' q
+		[[ $output == "rmq queue purge: ${option/host/server}=: needs a value; is a variable empty?"* ]]
 	done
-}
-
-@test "with an empty --context, the queue of AMQP_URL is purged" {
-	echo "url = ${AMQP_URL%/*}/absent" >rmq-tools/config # in place of the default broker
-	fill "$q" 3
-	rmq queue purge --context '' "$q"
-	[ "$(depth "$q")" -eq 0 ]
+	for key in server host; do
+		printf '%s\n' "[$key]" 'url = amqp://127.0.0.4:4' "$key =" >>rmq-tools/config
+		tries 127.0.0.4:4 purge --context $key q
+		[ "${lines[0]}" = "rmq queue purge: warning: --$key is empty, so it is ignored" ]
+	done
 }
 
 @test "an empty variable counts as unset" {

@@ -16,6 +16,13 @@ setup() {
 	queues=()
 }
 
+# Our own bind refuses a header that the mode ignores.
+listen_as_pika() { # QUEUE EXCHANGE MODE MEMBERS
+	queue declare "$1"
+	peer bind "$1" "$2" '' "{$4, \"x-match\": \"$3\"}"
+	queues+=("$1")
+}
+
 listen() { # QUEUE EXCHANGE [KEY] [OPTION...]
 	queue declare "$1"
 	queue bind "$@"
@@ -100,7 +107,7 @@ use_mock() { # TYPE
 
 @test "headers have types, and only the modes with -with-x compare x- headers" {
 	exchange declare heads headers
-	for mode in all any all-with-x any-with-x; do listen "$mode" heads --match "$mode" --arg n:int=1 --arg x-zone=eu; done
+	for mode in all any all-with-x any-with-x; do listen_as_pika "$mode" heads "$mode" '"n": 1, "x-zone": "eu"'; done
 	reaches 'all any any-with-x' heads '' -H n:int=1
 	reaches 'all all-with-x any any-with-x' heads '' -H n:int16=1 -H x-zone=eu
 	reaches any-with-x heads '' -H n=1 -H x-zone=eu
@@ -183,7 +190,7 @@ use_mock() { # TYPE
 @test "a headers binding names its first header that does not match, and the ignored ones" {
 	for mode in all any all-with-x; do
 		exchange declare "why.$mode" headers
-		listen why "why.$mode" --match $mode --arg a:int=1 --arg b:bool=true --arg x-zone=eu
+		listen_as_pika why "why.$mode" $mode '"a": 1, "b": true, "x-zone": "eu"'
 	done
 	while IFS='|' read -r words remark; do
 		run on_terminal "exchange route why.$words" </dev/null

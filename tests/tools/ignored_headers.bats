@@ -13,22 +13,24 @@ setup() {
 	queue declare "$q"
 }
 
+refused() { [[ $output == *": the broker would ignore the header 'x-region'; names that begin with x- need --match=$1 "* ]]; } # MODE
+
 warned() { # EXCHANGE MODE
 	[ "${output#*: }" = "warning: a binding to exchange '$1' ignores the header 'x-region'; names that begin with x- need --match=$2" ]
 }
 
-@test "bind warns of an ignored header, and makes the binding as it was given" {
-	run -0 queue bind "$q" amq.headers --arg x-region=eu
-	warned amq.headers all-with-x
+@test "bind refuses an ignored header, and unbind removes such a binding of another client" {
+	run -64 queue bind "$q" amq.headers --arg x-region=eu
+	refused all-with-x
+	run -67 send -e amq.headers -H x-region=us other
+	run -64 queue bind "$q" amq.match --arg a=1 --arg x-region=eu --arg x-match=any
+	refused any-with-x
+
+	peer bind "$q" amq.headers '' '{"x-region": "eu", "x-match": "all"}'
 	send -e amq.headers -H x-region=us other
-	[ "$(receive -q "$q" -c 1)" = other ]
 	run -0 queue unbind "$q" amq.headers --arg x-region=eu
 	[ -z "$output" ]
-	run -0 queue bind "$q" amq.match --arg a=1 --arg x-region=eu --arg x-match=any
-	warned amq.match any-with-x
-	exchange declare "$q" headers
-	run -0 exchange bind amq.fanout "$q" --match=any --arg x-region=eu
-	warned "$q" any-with-x
+	run -67 send -e amq.headers -H x-region=us other
 }
 
 @test "bind is silent about compared headers, the broker's own arguments and other exchange types" {
@@ -51,10 +53,10 @@ warned() { # EXCHANGE MODE
 	warned "$q" all-with-x
 }
 
-@test "a listener warns of an ignored header, and accepts the mode that it names" {
+@test "a listener refuses an ignored header, and accepts the mode that it names" {
 	for mode in all any; do
-		run -0 receive_logs_headers --durable -e "$q" --match=$mode --until-empty x-region=eu
-		warned "$q" $mode-with-x
+		run -64 receive_logs_headers --durable -e "$q" --match=$mode --until-empty x-region=eu
+		refused $mode-with-x
 		listen=(receive_logs_headers --durable -e "$q" -q "$q.$mode" "--match=$mode-with-x" --until-empty x-region=eu)
 		"${listen[@]}"
 		for region in us eu; do send --require-route=no -e "$q" -r key -H x-region=$region $region; done

@@ -103,13 +103,13 @@ publish() { send -e amq.topic --message-type "$1" -r "$@"; } # KEY BODY
 }
 
 # bats test_tags=slow
-@test "expect --none passes, but warns of such a value" {
+@test "expect --none warns of such a value in -H, which may be meant literally" {
 	need_steady_broker
-	local none=(expect -e amq.topic --none -W 3) log=(send -e amq.topic -r app 'ERROR boom')
-	run -0 "${none[@]}" --grep 'ERROR|FATAL' -- "${log[@]}"
-	[[ $output == "expect: warning: nothing matched, and 'ERROR|FATAL' looks like a list"* ]]
-	run -0 "${none[@]}" --grep FATAL -- "${log[@]}"
+	local none=(expect -e amq.topic --none -W 3) log=(send -e amq.topic -r app -H level=error boom)
+	run -0 "${none[@]}" -H 'level=error|fatal' -- "${log[@]}"
+	[[ $output == "expect: warning: nothing matched, and 'error|fatal' looks like a list"* ]]
+	run -0 "${none[@]}" -H level=fatal -- "${log[@]}"
 	[ -z "$output" ]
-	run -1 "${none[@]}" --grep 'ERROR|FATAL' -- send -e amq.topic -r app 'ERROR|FATAL'
+	run -1 "${none[@]}" -H 'level=error|fatal' -- send -e amq.topic -r app -H 'level=error|fatal' boom
 	[[ $output != *warning* ]]
 }

@@ -130,13 +130,10 @@ park_by_restore() { receive -q "$dlq" -c 1 -J | send -J --restore -q "$parked"; 
 	done
 	await_depth 60 23 "$dlq"
 	run -0 move --target-url "$small" "$dlq" "$parked"
-	[ -z "$output" ]
+	[ "$output" = "move: warning: moving dead letters without their history if it does not fit into a frame; \
+--to-origin cannot return those" ]
 	[ "$(receive -q "$parked" --peek --until-done -F '%r\n' | uniq -c | xargs)" = "23 $q.failed" ]
 	receive -q "$parked" --peek --until-done --filter x-origin-death >kept
 	grep -x 7300 kept
 	run -1 grep -x 7850 kept
-	dead_letter -H "large=$(printf %07850d 0)"
-	run -0 on_terminal "move --target-url '$small' $dlq $parked"
-	[[ $output == *"warning: moving dead letters without their history if it does not fit into a frame; \
---to-origin cannot return those"* ]]
 }

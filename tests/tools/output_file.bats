@@ -159,7 +159,7 @@ sys.exit(subprocess.call(sys.argv[3:], **{sys.argv[2]: theirs}))'
 	run -0 receive -q "$queue" --peek -F '%{.tmep}'
 	[ "$output" = "receive: warning: no message had the field '.tmep'; did you mean '.temp'?" ]
 	send -q "$queue" -H .tmep=header text
-	run -0 receive -q "$queue" --until-empty -F '%{.tmep}'
+	run -0 --separate-stderr receive -q "$queue" --until-empty -F '%{.tmep}'
 	[ "$output" = header ]
 }
 
@@ -168,7 +168,7 @@ sys.exit(subprocess.call(sys.argv[3:], **{sys.argv[2]: theirs}))'
 	run -0 receive -q "$queue" --peek -F '%{.items[].id}'
 	[[ $output == "receive: warning: no message had the field '.items[].id'"* ]]
 	send -q "$queue" -H '.items[].id=header' text
-	run -0 receive -q "$queue" --until-empty -F '%{.items[].id}'
+	run -0 --separate-stderr receive -q "$queue" --until-empty -F '%{.items[].id}'
 	[ "$output" = header ]
 }
 

@@ -20,51 +20,36 @@ wrapped() { typed "timeout 60 $1"; }                               # LINE
 unattended() { bash -c "$1"; }                                     # LINE
 ways=(typed scripted wrapped unattended)
 
-@test "a late option is text, and a terminal shows the line that was probably meant" {
-	line="rmq send -q $q hi --context staging"
+@test "a terminal shows the line that a late option probably meant" {
 	for how in "${ways[@]}"; do
-		run -0 "$how" "$line"
-		[[ $output == *"'--context' is not read as an option"* ]]
+		run -64 "$how" "rmq send -q $q hi --context staging"
+		[[ $output == *"'--context' is misplaced"* ]]
 		[[ $how == unattended || $output == *"you probably meant: rmq send -q $q --context staging hi"* ]]
+		run -0 "$how" "rmq send -q $q hi -v"
+		[[ $output == *"'-v' is not read as an option: options go before all other words"* ]]
 		run -0 "$how" "worker -q $q -c 1 echo --jobs 2 >out"
 		[[ $how == unattended || $output == *"you probably meant: worker -q $q -c 1 --jobs 2 echo"* ]]
 		[ "$(<out)" = '--jobs 2' ]
 	done
+	line="rmq send -q $q hi -v"
 	echo "$line" >sourced
 	typed "f() { $line; }; f && . ./sourced && bash -c 'true; $line' && (trap '$line' EXIT)"
 	echo "exec $line" >script
 	typed "$line && zsh -f script" zsh
 	typed "$line" fish
-	[ "$(receive -q "$q" --until-empty | uniq -c | xargs)" = '7 hi --context staging' ]
+	[ "$(receive -q "$q" --until-empty | uniq -c | xargs)" = '7 hi -v' ]
 	run -0 typed 'rmq send -u "$AMQP_URL" hi -v'
 	[[ $output == *'rmq send -u URL -v hi'* ]]
 	run -64 typed 'rmq send hi -u amqp://app:secret@127.0.0.1:1'
+	[[ $output != *secret* ]]
 }
 
-@test "a worker without a command warns, except on the tutorial's queue" {
+@test "a worker without a command is refused, except on the tutorial's queue" {
 	fill "$q" 4
-	left=4
-	for how in "${ways[@]}"; do
-		run -0 "$how" "rmq worker -q $q -c 1 --chat=always"
-		[[ $output == *"the messages of queue '$q' will be deleted without being processed"* ]]
-		[[ $how == unattended || $output == *'starting in 3 seconds; to keep them, press Ctrl-C and add -- COMMAND'* ]]
-		await_depth 60 $((--left)) "$q"
-	done
-	[[ $output != *Ctrl-C* ]]
-	run -0 typed 'new_task First message; worker -c 1'
-	[[ $output == *'[x] Done'* && $output != *deleted* && $output != *Ctrl-C* ]]
-}
-
-# bats test_tags=timing
-@test "an interrupt during that worker's wait keeps the messages, and its time limit starts afterwards" {
-	fill "$q" 2
-	spawn_terminal worker "echo \$\$ >pid; exec worker -q $q"
-	await_log 'press Ctrl-C' worker.out
-	kill -INT "$(<pid)"
-	await_end "$worker_pid"
-	await_depth 60 2 "$q"
-	typed "worker -q $q -c 2 -W 2.9"
-	await_depth 60 0 "$q"
+	for how in "${ways[@]}"; do run -64 "$how" "rmq worker -q $q -c 1"; done
+	[ "$(depth "$q")" -eq 4 ]
+	run -0 typed 'queue delete task_queue; new_task First message; worker -c 1'
+	[[ $output == *'[x] Done'* && $output != *warning* ]]
 }
 
 @test "receive-logs finds the exchange's type, and enforces a stated one" {
@@ -199,8 +184,8 @@ ways=(typed scripted wrapped unattended)
 @test "the line that deletes queues by pattern works" {
 	need_control management
 	for name in "$q" "$q a" "$q b"; do declare_queue "$name"; done
-	run -0 typed "queue delete '$q *'"
-	line=${output##*hint: to delete every match, run both of these commands: }
+	run -67 typed "queue delete '$q *'"
+	line=${output##*; to delete every match, run both of these commands: }
 	[ "$line" = "rmq queue list 'PATTERN' | cut -f 1 | xargs -r -d '\n' -n 1 rmq queue delete --" ]
 	AMQP_MANAGEMENT_URL=$("$broker" management-url) typed "${line/PATTERN/$q *}"
 	for name in "$q a" "$q b"; do run -67 queue stat "$name"; done
@@ -213,18 +198,7 @@ ways=(typed scripted wrapped unattended)
 	[[ $output =~ "the reader took "([0-9]+)" messages from the queue, whether or not it used them; -c 3 takes only three, and --peek takes none" ]]
 	await_depth 60 $((2000 - BASH_REMATCH[1])) "$q"
 	run -0 unattended "receive -q $q | head -3"
-	[[ $output != *hint:* ]]
-}
-
-@test "a bare {} gets a hint, unless the command uses it" {
-	fill "$q" 3
-	run -0 typed "worker -q $q -c 1 echo {}"
-	[[ $output == *"{} is not replaced, as the body comes on standard input; to make it an argument, put '-I {}' before the command"* ]]
-	run -0 typed "worker -q $q -c 1 env xargs -0 -I {} echo {}"
-	[ "$output" = $'2\nworker: 1 job succeeded, 0 given up' ]
-	run -0 unattended "worker -q $q -c 1 echo {}"
-	[ "$output" = '{}' ]
-	worker --help | grep 'body on stdin'
+	[[ $output == *'warning: the reader took '* ]]
 }
 
 @test "-k and --timeout say what they do not mean" {

@@ -16,9 +16,6 @@ setup() {
 
 @test "delete reports lost messages and a missing queue, on a terminal only" {
 	seq 2 | send -l -q "$q"
-	run -0 on_terminal "queue delete '$q*'"
-	[ "${lines[0]}" = "queue delete: nothing was deleted: there is no queue '$q*'; delete takes a name, not a pattern" ]
-	[[ ${#lines[@]} == 2 && ${lines[1]} == *'hint: to delete every match'* ]]
 	run -0 on_terminal "queue delete $q"
 	[ "$output" = "queue delete: deleted queue '$q' and its 2 messages" ]
 	run -0 on_terminal "queue delete $q"

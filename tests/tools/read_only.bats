@@ -171,7 +171,8 @@ configure() { # LINE...
 	[[ $output == *'a declaration can create a queue or exchange; to look, omit --declare and -d;'* ]]
 	[ "$(rmq --read-only --read-only=no receive --context look -q "$q" -c 1)" = 1 ]
 	[ "$(receive --context work -q "$q" -c 1)" = 2 ]
-	[ "$(AMQP_CONTEXT=look receive -q "$q" -c 1)" = 3 ] # AMQP_URL bypasses the file
+	AMQP_CONTEXT=look run -78 receive -q "$q" -c 1 # AMQP_URL is set too
+	[ "$(depth "$q")" -eq 1 ]
 	run -64 receive --read-only=maybe
 	[[ $output == *'--read-only=maybe: must be no or yes'* ]]
 }
@@ -247,12 +248,10 @@ configure() { # LINE...
 	await 60 completes
 }
 
-@test "among a command's or a message's words, the option is warned of only on a terminal" {
+@test "among a command's words, the option is warned of only on a terminal" {
 	declare_queue "$q"
-	run -0 send -q "$q" docker run --read-only
-	[ -z "$output" ]
-	run -0 on_terminal "send -q $q docker run --read-only"
-	[[ $output == *"warning: '--read-only' is not read as an option"* ]]
+	run -64 send -q "$q" docker run --read-only
+	for _ in 1 2; do send -q "$q" -- docker run --read-only; done
 	run -0 worker -q "$q" -c 1 echo --read-only
 	[ "$output" = --read-only ]
 	run -0 on_terminal "worker -q $q -c 1 echo --read-only"

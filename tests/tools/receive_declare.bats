@@ -28,6 +28,7 @@ setup() {
 @test "a durable queue on a transient exchange gets a warning" {
 	warning="receive-logs: warning: exchange '$q' is transient: a broker restart can drop its binding to queue '$q'$(khepri_caveat); use an exchange created with --durable"
 	limits_classic || warning= # it survives a restart
+	peer exchange "$q" fanout
 	for option in -d --durable; do
 		run -0 receive-logs -e "$q" -q "$q" --until-empty "$option"
 		[ "$output" = "$warning" ]

@@ -196,7 +196,7 @@ came() { sed -n 's/^ \[x\] //p' logs.out; }
 @test "--arg is the queue's" {
 	receive_logs -e "$e" -q "$e" --arg x-max-length=5 --until-empty
 	declare_queue "$e" '{"x-max-length": 5}'
-	peer exchange "$e" fanout
+	peer exchange "$e" fanout '{"durable": true}'
 	run -0 receive_logs --help=all
 	[[ $output == *'argument of the queue'* ]]
 	run -0 emit_log --help=all

@@ -44,7 +44,8 @@ configured() { env -u AMQP_URL XDG_CONFIG_HOME="$PWD" "$@"; } # [NAME=VALUE...] 
 
 # Starts a worker that holds the message of $q until the row ends.
 hold() {
-	queue declare --queue-type classic "$q" && send -q "$q" held
+	queue declare --queue-type classic "$q" || return
+	send -q "$q" held || return
 	spawn holder worker -q "$q" -p 2 -- sh -c 'touch running; while [ -e running ]; do sleep 0.1; done'
 	await 30 test -e running
 }

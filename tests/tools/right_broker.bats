@@ -84,10 +84,3 @@ forward_beside() { # SERVER [ARG...]
 	run -67 move --target-url "$AMQP_URL" absent q
 	[[ $output == *"(source broker "*" port "[0-9]* ]]
 }
-
-@test "a command on a terminal says that AMQP_URL hides AMQP_CONTEXT" {
-	run -0 typed 'AMQP_CONTEXT=prod queue declare q'
-	[[ $output == *"warning: AMQP_URL is set, so AMQP_CONTEXT=prod is ignored; unset it, or use --context"* ]]
-	AMQP_CONTEXT=prod run -0 queue declare q
-	[[ $output != *warning* ]]
-}

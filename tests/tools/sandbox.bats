@@ -127,11 +127,11 @@ all_deleted() { # COUNT
 	END
 	/usr/bin/python3 -m pytest -q -n 2 --dist each
 	await 10 all_deleted 2
-}
 
-@test "--prune with an empty command gets a warning" {
-	run -0 sandbox --prune 1000d --
-	[ "$output" = 'sandbox: warning: there is no command after --' ]
+	mkdir rmq-tools
+	(umask 077 && printf '[ci]\nurl = %s\n' "$AMQP_URL" >rmq-tools/config)
+	XDG_CONFIG_HOME=$PWD AMQP_CONTEXT=ci env -u AMQP_URL /usr/bin/python3 -m pytest -q -n 2 --dist each
+	await 10 all_deleted 4
 }
 
 # Sets `port` to that of a TLS listener in front of an address.

@@ -223,7 +223,7 @@ loads_shop() {
 
 @test "an exported binding's ignored header gives a warning, for a headers exchange only" {
 	sandbox sh -c 'queue declare q && for type in direct headers; do exchange declare $type $type &&
-		queue bind q $type --arg x-region=eu; done && ./get "definitions/$RMQ_SANDBOX"' >in.json
+		peer.py bind q $type "" "{\"x-region\": \"eu\"}"; done && ./get "definitions/$RMQ_SANDBOX"' >in.json
 	loads
 	[ "$output" = "sandbox: warning: a binding to exchange 'headers' ignores the header 'x-region'; names that begin with x- need x-match=all-with-x" ]
 }

@@ -187,7 +187,7 @@ signal.pause()' "$q"
 }
 
 # bats test_tags=slow
-@test "a scan beside a live publisher and consumer warns only of the consumer, and only if it selects" {
+@test "a scan beside a live publisher and consumer warns only of the consumer" {
 	for kind in "${kinds[@]}"; do
 		q=$q.x
 		queue declare $kind "$q"
@@ -197,7 +197,7 @@ signal.pause()' "$q"
 		spawn consumer receive -q "$q" --rate 50
 		await 30 test -s consumer.out
 		run -0 --separate-stderr $peek "$q" --delivery-limit 20
-		[ -z "$stderr" ]
+		[ "$stderr" = "receive: warning: messages that the consumers of queue '$q' are working on were not examined" ]
 		run -0 move --filter 'body~*0' --delivery-limit 20 "$q" "$q.target"
 		[ "$output" = "move: warning: messages that the consumers of queue '$q' are working on were not examined" ]
 		end_spawned

@@ -40,19 +40,15 @@ beside_consumer() { # TYPE
 	done
 }
 
-@test "a plain peek or dry run says so only on a terminal, or with --until-done" {
+@test "a plain peek or dry run says so too, and a plain drain does not" {
 	beside_consumer classic
 	for scan in "$peek" "$move --dry-run"; do
 		run -0 --separate-stderr $scan
-		[ -z "$stderr" ]
-		await_depth 30 7 "$q"
-		[[ $(on_terminal "$scan") == *"$held"* ]]
-		await_depth 30 7 "$q"
-		run -0 --separate-stderr $scan --until-done
 		[ "$stderr" = "${scan%% *}: $held" ]
 		await_depth 30 7 "$q"
 	done
-	queue purge "$q"
+	run -0 --separate-stderr receive -q "$q" --until-empty
+	[ -z "$stderr" ]
 	run -0 $peek --until-done
 	[ "$output" = "receive: $held" ]
 }

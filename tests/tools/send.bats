@@ -35,8 +35,8 @@ teardown() { end_spawned; }
 }
 
 @test "options end at the first operand, and at --" {
-	run -0 send -q rest word -q -l
-	[ "$(get_pika rest)" = "word -q -l" ]
+	run -0 send -q rest word -p -v
+	[ "$(get_pika rest)" = "word -p -v" ]
 	run -0 send -q rest -- -l
 	[ "$(get_pika rest)" = "-l" ]
 }

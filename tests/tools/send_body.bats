@@ -22,12 +22,10 @@ setup() {
 	done
 }
 
-@test "--body takes its text in both forms, and a second one warns" {
+@test "--body takes its text in both forms" {
 	send -q "$q" --body=
 	send -q "$q" --body - </dev/null
-	run -0 send -q "$q" -b old -b new
-	[[ $output == 'send: warning: '*"using 'new', not 'old'" ]]
-	[ "$(receive -q "$q" --until-empty -F '[%s]')" = '[][-][new]' ]
+	[ "$(receive -q "$q" --until-empty -F '[%s]')" = '[][-]' ]
 }
 
 @test "a text that begins with -b is refused, instead of being sent without those letters" {

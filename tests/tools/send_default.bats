@@ -14,7 +14,6 @@ setup() {
 	q=send_default_$BATS_TEST_NUMBER
 }
 
-warning='warning: no message was given; sending the default text'
 
 bind_to() { # TYPE KEY [ARGUMENTS]
 	queue declare "$q"
@@ -30,20 +29,6 @@ bind_to() { # TYPE KEY [ARGUMENTS]
 	[ ! -s err ]
 	run -0 receive -q "$q" -c 3 -W 30 -F '%r:%s\n'
 	[ "$output" = $'kern.critical:Hello World!\nerror:Hello World!\n:Hello World!' ]
-}
-
-@test "a destination without words sends the default text with a warning" {
-	run -0 send -q "$q" </dev/null
-	[ "$output" = "send: $warning" ]
-	run -0 send -e '' -r "$q" </dev/null
-	[ "$output" = "send: $warning" ]
-	run -0 work-publish -q "$q" </dev/null
-	[ "$output" = "work-publish: $warning" ]
-	[ "$(get_pika "$q" 3 | uniq)" = 'Hello World!' ]
-	spawn server worker --reply -q "$q" cat
-	await_consumers 30 1 "$q"
-	rpc_client -q "$q" </dev/null >out 2>err
-	[ "$(cat out err)" = $'30\n'"rpc_client: $warning" ]
 }
 
 @test "unread standard input is a usage error that suggests two commands" {

@@ -152,7 +152,7 @@ rabtap_message() { # BODY
 				| if .timestamp then .timestamp |= seconds else . end
 				| with_entries(select(.value != null and .value != 0)))}'
 	done | send -J -q "$q"
-	[ "$(receive -q "$q" -c 2 -J | jq -jc '[.payload, .properties[]]')" = '["/w==",{"n":5},2,1795417200]["/w=="]' ]
+	[ "$(receive -q "$q" -c 2 -J | jq -jc '[.payload, .properties[]]')" = '["/w==",{"n":5},2,1795417200]["/w==",2]' ]
 }
 
 @test "UTF-16 and UTF-32 are named, with a remedy that works" {

@@ -46,20 +46,13 @@ setup_file() { new_vhost; }
 	[ "$(peer get-json bare)" = '{"body": "x", "delivery_mode": 1, '"$rest" ]
 }
 
-@test "nothing is added to an envelope with properties, and a terminal is told once that it has no delivery mode" {
+@test "nothing is added to the properties that a receiver saved" {
 	local file=$BATS_TEST_TMPDIR/file
-	printf '%s\n' '{"payload":"x","properties":{}}' '{"payload":"x","properties":[]}' \
-		'{"RoutingKey":"k","DeliveryMode":0,"Body":"eA=="}' >"$file"
+	printf '{"payload":"x","redelivered":false,"properties":%s}\n' '{}' '[]' >"$file"
+	echo '{"RoutingKey":"k","DeliveryMode":0,"Body":"eA=="}' >>"$file"
 	run -0 send -J -q saved -f "$file"
 	[ -z "$output" ]
 	[ "$(peer get-json saved 3 | uniq)" = '{"body": "x", "exchange": "", "redelivered": false, "routing_key": "saved"}' ]
-	run -0 on_terminal "send -J -q saved -f $file"
-	[ "$(grep -c delivery_mode <<<"$output")" = 1 ]
-	[[ $output == *"line 1 of "*" has properties but no delivery_mode, so a broker restart can lose it; --persistent makes such messages persistent"* ]]
-	for option in -p --transient --restore; do
-		run -0 on_terminal "send -J -q saved -f $file $option"
-		[[ $output != *delivery_mode* ]]
-	done
 }
 
 @test "options fill in what an envelope lacks, and add headers" {

@@ -97,11 +97,13 @@ arrived() { # FILE KEY...
 	[[ ${lines[0]} == *"with routing key 'unbound'"* ]]
 }
 
-@test "a terminal is told if no line had the field" {
+@test "a misspelt field is reported everywhere, and one that no line had on a terminal" {
 	echo '{"level":"info"}' >input
-	run -0 on_terminal "send -e $q -r other --routing-key-from .Level -f input"
-	[[ $output == *"no message had the field '.Level'; did you mean '.level'?"* ]]
 	run -0 send -e "$q" -r other --routing-key-from .Level -f input
+	[[ $output == *"no message had the field '.Level'; did you mean '.level'?"* ]]
+	run -0 on_terminal "send -e $q -r other --routing-key-from .facility -f input"
+	[[ $output == *"no message had the field '.facility'"* ]]
+	run -0 send -e "$q" -r other --routing-key-from .facility -f input
 	[ -z "$output" ]
 }
 

@@ -66,9 +66,9 @@ teardown_file() { delete_guest rmq-test-least_privilege || true; }
 	send -u "$url" -q "$q" 2
 	emit_log -u "$url" -e "$q" 3
 	run -67 emit_log -u "$url" -e "$q.missing" x
-	for command in 'worker -W 30 -q' 'queue stat' 'queue wait -W 30 --empty'; do
+	for command in "worker -W 30 -q $q true" "queue stat $q" "queue wait -W 30 --empty $q"; do
 		# shellcheck disable=SC2086
-		AMQP_URL=$url run -77 $command "$q"
+		AMQP_URL=$url run -77 $command
 		[[ ${lines[-1]%; --keep-trying waits until that is resolved} == *": cannot find queue '$q': "*" (read permission is enough to find it, except on RabbitMQ 4.2.6 and 4.3.0)" ]]
 	done
 	run -1 move -u "$url" --dry-run -p 2 "$q" "$t"

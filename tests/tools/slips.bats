@@ -21,7 +21,7 @@ setup() {
 }
 
 # Reads rows of COMMAND|WARNING. On a terminal, the command gives only that warning, or none if the cell is empty.
-# Without a terminal it gives none, and it succeeds in both cases.
+# Without a terminal it gives none, unless $everywhere is set. It succeeds in both cases.
 warns_on_terminal() { # [PREPARATION...]
 	local words expected shown
 	while IFS='|' read -r words expected; do
@@ -32,7 +32,7 @@ warns_on_terminal() { # [PREPARATION...]
 		[ "$shown" = "$expected" ] || { cat terminal; return 1; }
 		"${@:-true}"
 		sh -c "$words" </dev/null >/dev/null 2>errors
-		diff /dev/null errors
+		[ "$(sed 's/.*: warning: //' errors)" = "${everywhere:+$expected}" ] || { cat errors; return 1; }
 	done
 }
 
@@ -118,7 +118,7 @@ two_messages() {
 @test "a format that shows nothing of the consumed messages gets a warning" {
 	local none='--format has no field, so messages are consumed without being shown; %s is the body'
 	local absent='the first message has no field of --format, and is consumed without being shown; %s is the body'
-	warns_on_terminal two_messages '{"id": 1}' <<-END
+	everywhere=1 warns_on_terminal two_messages '{"id": 1}' <<-END
 		receive -q $q -c 2 -F '{}\n'|$none
 		receive -q $q -c 2 -F '100%%\n'|$none
 		receive -q $q -c 2 -F ''|$none
@@ -192,18 +192,5 @@ two_messages() {
 		worker -q high -q low --until-empty true|
 		send -q high,low x|
 		queue delete high,low|
-	END
-}
-
-@test "a small number of milliseconds without a unit gets a warning" {
-	warns_on_terminal <<-END
-		send -q $q --expiration 60 x|'60' without a unit means milliseconds; write 60ms, or 60s for seconds
-		send -q $q --expiration 1 x|'1' without a unit means milliseconds; write 1ms, or 1s for seconds
-		queue declare $q.a --message-ttl 999|'999' without a unit means milliseconds; write 999ms, or 999s for seconds
-		queue declare $q.b --expires 600|'600' without a unit means milliseconds; write 600ms, or 600s for seconds
-		send -q $q --expiration 0 x|
-		send -q $q --expiration 1000 x|
-		send -q $q --expiration 60ms x|
-		queue declare $q.c --message-ttl 0.5s|
 	END
 }

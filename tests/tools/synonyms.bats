@@ -24,12 +24,8 @@ setup() {
 	run -77 send --user nobody hi
 }
 
-@test "rmq publish warns of a missing destination, also without a terminal" {
-	warning="rmq publish: warning: no destination was given, so the queue is 'hello'; use -q QUEUE or -e EXCHANGE -r KEY"
-	run -0 rmq publish routing_key=orders payload=hi
-	[ "$output" = "$warning" ]
-	run -0 rmq publish -l <<<line
-	[ "$output" = "$warning" ]
+@test "rmq publish needs a destination, which a key or an envelope can give" {
+	run -64 rmq publish -l <<<line
 	{
 		rmq send 1
 		rmq publish -r hello 2
@@ -37,7 +33,7 @@ setup() {
 		rmq publish -J <<<'{"routing_key": "hello", "payload": "4"}'
 	} 2>err
 	[ ! -s err ]
-	[ "$(receive --until-empty | paste -sd ,)" = 'routing_key=orders payload=hi,line,1,2,3,4' ]
+	[ "$(receive --until-empty | paste -sd ,)" = 1,2,3,4 ]
 }
 
 @test "a context with its own URL takes neither host nor user from the general part" {
@@ -190,15 +186,11 @@ setup() {
 	await_depth 60 2 "$q"
 }
 
-@test "the hint for a late --follow FILE works" {
+@test "a late --follow FILE is refused, and so is the reordered line, which lacks -f" {
 	echo line >app.log
-	run -0 emit_log_topic app.info --follow app.log
-	[[ $output == *'to follow that file, begin with: -l --follow -f app.log'* ]]
-	run -0 typed 'emit_log_topic app.info -l --follow app.log'
-	[[ $output == *'begin with: -l --follow -f app.log'* && $output != *'probably meant'* ]]
-	receive_logs_topic -q "$q" --until-empty app.info
-	spawn s emit_log_topic -l --follow -f app.log app.info
-	[ "$(receive -q "$q" -c 1 -W 60)" = line ]
+	run -64 typed 'emit_log_topic app.info -l --follow app.log'
+	[[ $output == *'you probably meant: emit_log_topic -l --follow app.info app.log'* ]]
+	run -64 emit_log_topic -l --follow app.info app.log
 }
 
 @test "the help shows no synonym except --grep" {

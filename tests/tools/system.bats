@@ -30,7 +30,7 @@ with_few_descriptors() { # MESSAGE COMMAND...
 	with_few_descriptors "send: cannot connect to x.invalid:5672: cannot resolve x.invalid: too many open files or threads" \
 		send -u amqp://x.invalid -q q x
 	with_few_descriptors "worker: cannot wait for input: too many descriptors; raise 'ulimit -n'" \
-		worker --chat=always -q a -q b -q c -q d -q e -q f -q g -q h -q i -q j
+		worker --chat=always -x -q a -q b -q c -q d -q e -q f -q g -q h -q i -q j
 }
 
 @test "a name that nobody answers for: 68 when the time is over" {

@@ -228,12 +228,11 @@ put_bodies() { printf '%s\0' "$@" | send -q "$queue" -0; }
 	done
 }
 
-@test "without a terminal, a delimiter inside a body is reported only if that batch fails" {
-	put_bodies $'good\ngood' good $'bad\n' ''
-	run -1 worker -q "$queue" -c 4 --attempts 1 --batch 2,1h grep -q good
-	[[ $output != *'several records'* ]]
-	put bad
-	send -q "$queue" --message-id pretty $'{\n}'
-	run -1 worker -q "$queue" -c 2 --attempts 1 --batch 2,1h false
+@test "without a terminal too, a delimiter inside a body is reported once" {
+	put_bodies good $'last\n'
+	run -0 worker -q "$queue" -c 2 --batch 2,1h true
+	[ -z "$output" ]
+	for _ in 1 2; do send -q "$queue" --message-id pretty $'{\n}'; done
+	run -0 worker -q "$queue" -c 2 --batch 1,1h true
 	[ "$(grep -c "warning: message 'pretty' contains a newline" <<<"$output")" = 1 ]
 }

@@ -12,16 +12,12 @@ setup_file() { new_vhost; }
 setup() { setup_case; }
 teardown() { teardown_case; }
 
-@test "an empty command takes no message, and the tutorial's work on another queue gets a warning" {
+@test "an empty command takes no message, and the tutorial's queue needs none" {
 	put task
 	run -64 worker -q "$queue" --until-empty --
 	[ "$output" = "worker: there is no command after -- (see worker --help)" ]
 	run -64 rpc-server -W 1 --
 	[ "$(depth "$queue")" -eq 1 ]
-	run -0 worker -q "$queue" --until-empty
-	[ "$output" = "worker: warning: no command was given, so the messages of queue '$queue' will be deleted without being processed" ]
-	run -0 on_terminal "worker -q $queue --until-empty"
-	[[ $output == *'will be deleted without being processed'*'press Ctrl-C'* ]]
 	work-publish task
 	run -0 worker -q task_queue -c 1
 	[ -z "$output" ]

@@ -40,17 +40,17 @@ teardown() { teardown_case; }
 	[ "$output" = "$queue.inner" ]
 }
 
-@test "a job that falls back to the built-in URL is warned" {
+@test "a job that falls back to the built-in URL is refused" {
 	unshare --map-root-user --net true || skip "no network namespaces here"
 	[ -n "$VHOST" ] || skip "no virtual host of our own"
 	put x
 	# Nothing listens in the job's own network.
 	run -1 worker -q "$queue" -c 1 -- unshare --map-root-user --net rmq send --connect-timeout 100ms -q next -
-	[[ $output == *"send: warning: this job uses the default broker localhost:5672/, but its worker uses "*"/$VHOST; "* ]]
+	[[ $output == *"send: cannot use the default broker localhost:5672/ in a job whose worker uses "*"/$VHOST; "* ]]
 	[[ $output == *"; start the worker with --pass-url"* ]]
 }
 
-@test "a job that falls back to the default context is warned only if that is another virtual host" {
+@test "a job that falls back to the default context is refused only if that is another virtual host" {
 	[ -n "$VHOST" ] || skip "no virtual host of our own"
 	mkdir rmq-tools
 	job=(rmq send -q "$queue.next" -)
@@ -62,7 +62,18 @@ teardown() { teardown_case; }
 	run -0 worker -q "$queue" -c 1 -- rmq send --vhost "$VHOST" -q "$queue.next" -
 	[ "$output" = "" ]
 	run -1 worker -q "$queue" -c 1 -- "${job[@]}"
-	[[ $output == *"/${VHOST}_other, but its worker uses "*"/$VHOST; start the worker with --pass-url"* ]]
+	[[ $output == *"/${VHOST}_other in a job whose worker uses "*"/$VHOST; start the worker with --pass-url"* ]]
+}
+
+@test "in a job, this machine's own name counts as localhost" {
+	local address=${AMQP_URL##*@}
+	address=${address#*:}
+	mkdir rmq-tools
+	(umask 077 && echo "url = $AMQP_URL" >rmq-tools/config)
+	[[ $AMQP_URL == *@127.0.0.1:* && -n $VHOST ]] || skip "no local broker with a virtual host of our own"
+	export XDG_CONFIG_HOME=$PWD
+	run -0 env -u AMQP_URL "AMQP_WORKER_BROKER=$(uname -n):$address" send -q "$queue" x
+	run -78 env -u AMQP_URL "AMQP_WORKER_BROKER=$(uname -n)-2:$address" send -q "$queue" x
 }
 
 @test "--pass-url also passes a broker that options name" {

@@ -176,6 +176,7 @@ delete_unused() { await_consumers 60 0 "$1" && drop "$1"; } # QUEUE
 
 # bats test_tags=newbroker
 @test "a lasting queue on a transient exchange gets a warning where a restart can unbind it" {
+	peer exchange "$name" fanout
 	run -0 worker --setup -e "$name" -q "$name"
 	if limits_classic; then [[ $output == *"exchange '$name' is transient"* ]]; else [ -z "$output" ]; fi
 	run -0 worker -e "$name" -q "$name" --until-empty cat

@@ -267,6 +267,15 @@ run the job's commands as 'set -o pipefail; { ...; } | tee log'"
 	[ "$(<w.out), $(<w.err)" = $'m1\tready, ' ]
 }
 
+@test "a script is told that --tag gives up on lines that a slow reader holds up" {
+	put a
+	mkfifo pipe
+	exec 7<>pipe
+	spawn w sh -c 'exec worker -q "$0" -c 1 --tag -- sh -c "(./reaped \$\$; yes) &" >pipe' "$queue"
+	await_log "warning: not waiting for the rest of a job's output" w.err
+	exec 7<&-
+}
+
 @test "a terminal is told that --tag gives up on a background process" {
 	put a
 	run -0 on_terminal "worker -q $queue -c 1 -W 60 --tag -- sh -c './linger &'"
