@@ -29,6 +29,14 @@ taken() { receive -q "$1" --until-empty -J | jq -c "$2"; }                    # 
 none() { expect -e "$x" --none -W 1 "$@"; }                                   # OPTION... -- COMMAND...
 listen() { "$@" --idle-timeout 1ms || [ $? = 1 ]; }                           # COMMAND...
 
+# For a refusal of one message, which a summary of the run follows.
+first_line() { # COMMAND...
+	local status=0
+	"$@" 2>all || status=$?
+	head -n 1 all >&2
+	return "$status"
+}
+
 durability() { # EXCHANGE TYPE
 	if peer exchange "$1" "$2" 2>/dev/null; then echo transient; else echo durable; fi
 }
@@ -171,7 +179,7 @@ check_table() {
 		slip 67 emit_log_topic -e $x --spool spool info hi :: no queue :: -
 		remedy queue bind A $x info && emit_log_topic -e $x --spool spool info hi :: A: hi
 		like emit_log_topic -e $x --spool spool --require-route=no info hi :: -
-		like emit_log_topic -e $x -l -f lines --checkpoint state info 2>/dev/null; echo $? :: 67
+		slip 67 first_line emit_log_topic -e $x -l -f lines --checkpoint state info :: no queue :: -
 		remedy emit_log_topic -e $x -l -f lines --checkpoint state info 2>/dev/null || queue bind A $x info && emit_log_topic -e $x -l -f lines --checkpoint state info :: A: 1,2
 		slip 0 emit_log_topic -e $x -K : -f keyed --checkpoint state :: warning: :: A: 1,3
 		slip 0 emit_log_topic -e $x -l -f lines --follow=once info :: warning: :: -
@@ -250,13 +258,13 @@ check_table() {
 @test "move does not overwrite a value by which the user may mean to select" {
 	check_table <<-'END'
 		given send -q A -H tenant=zed --message-id m1 --app-id shop z
-		slip 0 move -H tenant=acme A B 2>all; echo $?; head -n 1 all >&2 :: 'tenant' already has another value; select by it with --filter, or replace it by adding --unset tenant :: 65 A: z
+		slip 65 first_line move -H tenant=acme A B :: 'tenant' already has another value; select by it with --filter, or replace it by adding --unset tenant :: A: z
 		remedy move --filter tenant=acme A B :: A: z
 		remedy move -H tenant=acme --unset tenant A B && taken B .properties.headers.tenant :: "acme"
 		like move -H tenant=acme --filter tenant=zed A B && taken B .properties.headers.tenant :: "acme"
 		like move -H tenant=acme --judge true A B && taken B .properties.headers.tenant :: "acme"
 		like move -H tenant=zed -H replayed=1 --app-id shop --message-type t A B :: B: z
-		slip 0 move --app-id web A B 2>all; echo $?; head -n 1 all >&2 :: by adding --unset app_id :: 65 A: z
+		slip 65 first_line move --app-id web A B :: by adding --unset app_id :: A: z
 		remedy move --app-id web --unset app_id A B && taken B .properties.app_id :: "web"
 		slip 64 move --message-id m2 A B :: --message-id would give every message that id; to select one, use --filter message_id=m2 :: A: z
 		remedy move --filter message_id=m2 A B :: A: z
@@ -291,8 +299,8 @@ check_table() {
 		like none true -q -e :: -
 
 		given exchange declare $x topic && echo error | bzip2 >packed && echo fine | gzip >readable
-		slip 0 none --grep error -- send -e $x -f packed 2>all; echo $?; head -n 1 all >&2 :: the body is compressed with bzip2, so its text cannot be tested; replace the condition with a --judge :: 1
-		slip 0 none --body error -- send -e $x -f packed 2>all; echo $?; head -n 1 all >&2 :: the body is compressed with bzip2 :: 1
+		slip 1 first_line none --grep error -- send -e $x -f packed :: the body is compressed with bzip2, so its text cannot be tested; replace the condition with a --judge :: -
+		slip 1 first_line none --body error -- send -e $x -f packed :: the body is compressed with bzip2 :: -
 		remedy none --judge 'bzgrep -q fatal' -- send -e $x -f packed :: -
 		like none --grep error -- send -e $x -f readable :: -
 		like none --grep error -H kind=text -- send -e $x -H kind=archive -f packed :: -
@@ -339,8 +347,7 @@ check_table() {
 @test "a binding neither ignores a header nor starves an alternate exchange" {
 	check_table <<-'END'
 		given exchange declare $x headers
-		slip 64 queue bind A $x --arg x-region=eu :: the broker would ignore the header 'x-region'; names that begin with x- need --match=all-with-x :: -
-		like queue bind A $x --arg x-region=eu 2>/dev/null || send -e $x --require-route=no -H x-region=us 1 :: -
+		slip 64 trap 'send -e $x --require-route=no 1' EXIT; queue bind A $x --arg x-region=eu :: the broker would ignore the header 'x-region'; names that begin with x- need --match=all-with-x :: -
 		slip 64 exchange bind amq.fanout $x --match any --arg x-region=eu :: need --match=any-with-x :: -
 		slip 64 receive_logs_headers -e $x -W 1 x-region=eu :: need --match=all-with-x :: -
 		remedy queue bind A $x --arg x-region=eu --match=all-with-x && send -e $x -H x-region=eu 1 && send -e $x --require-route=no -H x-region=us 2 :: A: 1
