@@ -17,7 +17,7 @@ with_few_descriptors() { # MESSAGE COMMAND...
 	local n said=''
 	for n in {4..12}; do
 		run bash -c 'ulimit -n "$1" && shift && exec "$@"' - "$n" "${@:2}" 3>&-
-		[ "$status" -eq 71 ] && [ "$(grep -v 'no command was given' <<<"$output")" = "$1" ] && return
+		[ "$status" -eq 71 ] && [ "$output" = "$1" ] && return
 		said+="$n: $status $output"$'\n'
 	done
 	echo "$said"
@@ -30,7 +30,7 @@ with_few_descriptors() { # MESSAGE COMMAND...
 	with_few_descriptors "send: cannot connect to x.invalid:5672: cannot resolve x.invalid: too many open files or threads" \
 		send -u amqp://x.invalid -q q x
 	with_few_descriptors "worker: cannot wait for input: too many descriptors; raise 'ulimit -n'" \
-		worker --chat=always -x -q a -q b -q c -q d -q e -q f -q g -q h -q i -q j
+		worker --chat=always
 }
 
 @test "a name that nobody answers for: 68 when the time is over" {
