@@ -30,7 +30,7 @@ publish() { send -e amq.topic --message-type "$1" -r "$@"; } # KEY BODY
 		[ "$(receive -q "$q" --peek)" = 'order 17' ]
 	done <<-'END'
 		body!~^order;looks like a regular expression: write a glob for the whole field;--filter 'body!~order*'
-		type!~^order;as in --filter 'type!~*TEXT*';--filter 'type!~*order*'
+		type!~^order;as in --filter 'type!~order*';--filter 'type!~order*'
 		!body~17$;write a glob;--filter '!body~*17'
 		routing-key!~order.#;looks like a topic pattern: for KEY.#, give one --filter with !=KEY and one with !~KEY.*;--filter routing-key!=order --filter 'routing-key!~order.*'
 		type!=order*;looks like a glob: write ~ for =;--filter 'type!~order*'
@@ -80,7 +80,7 @@ publish() { send -e amq.topic --message-type "$1" -r "$@"; } # KEY BODY
 	done <<-'END'
 		--grep=error|fail;'error|fail' looks like a list: make one run for each value, or use --judge
 		--filter=type=order.new,invoice;make one run for each value
-		--grep=error$;looks like a regular expression: write a glob for the whole field, as in --filter 'body~*TEXT*'
+		--grep=error$;looks like a regular expression: write a glob for the whole field, as in --filter 'body~*error'
 		--filter=routing-key=order.#;a topic pattern: write a glob after ~, in which * stands for any text
 		--filter=type=order*;looks like a glob: write ~ for =
 	END

@@ -77,6 +77,9 @@ notation_of(const struct condition *condition)
 		return json.data != NULL && jsonscan_type(json) == JSONSCAN_ARRAY ? NOTATION_JSON_LIST : NOTATION_LIST;
 	if (looks_like_topic(text, is_body))
 		return NOTATION_TOPIC;
+	if (c->test == TEST_CONTAINS && text[strspn(text, "*")] != '\0' &&
+	    (text[0] == '*' || text[strlen(text) - 1] == '*'))
+		return NOTATION_GLOB;
 	if (is_body && c->test == TEST_GLOB && !glob_has_wildcard(text))
 		return NOTATION_SUBSTRING;
 	return c->test == TEST_EQUAL && strchr(text, '*') != NULL ? NOTATION_GLOB : NOTATION_OURS;
@@ -96,26 +99,46 @@ spell_filter(const struct condition *c, const char *type, char symbol, const cha
 	return word;
 }
 
+/* Returns a filter with a glob for a plain text between optional anchors, or else with a placeholder. */
+static const char *
+spell_glob(const struct condition *c)
+{
+	const char *text = c->operand.text.data, *filter;
+	bool at_start = *text == '^', at_end;
+	size_t len = strcspn(text += at_start, "^$.*+?|()[]{}\\\"'");
+	char *glob;
+
+	at_end = strcmp(text + len, "$") == 0;
+	if (len == 0 || (text[len] != '\0' && !at_end))
+		return spell_filter(c, "", '~', "", "*TEXT*");
+	match_require_memory(asprintf(&glob, "%s%.*s%s", at_start ? "" : "*", (int)len, text, at_end ? "" : "*") != -1);
+	filter = spell_filter(c, "", at_start && at_end ? '=' : '~', "", glob);
+	free(glob);
+	return filter;
+}
+
 /* All conditions must hold, so several filters can exclude a list of values, but cannot select one. */
 static const char *
 advice(const struct condition *c, enum notation notation)
 {
-	static char text[256];
+	static char text[2048];
 
 	switch (notation) {
 	case NOTATION_REGEX:
 		snprintf(text, sizeof text, "a regular expression: write a glob for the whole field, as in --filter %s",
-		    spell_filter(c, "", '~', "", "*TEXT*"));
+		    spell_glob(c));
 		return text;
 	case NOTATION_SUBSTRING:
 		snprintf(text, sizeof text, "a part of the body: write a glob for all of it, as in --filter %s",
-		    spell_filter(c, "", '~', "", "*TEXT*"));
+		    spell_glob(c));
 		return text;
 	case NOTATION_TOPIC:
 		return c->negated ? "a topic pattern: for KEY.#, give one --filter with !=KEY and one with !~KEY.*" :
 		    "a topic pattern: write a glob after ~, in which * stands for any text";
 	case NOTATION_GLOB:
-		return "a glob: write ~ for =";
+		if (c->test != TEST_CONTAINS)
+			return "a glob: write ~ for =";
+		return "a glob: leave out the * at its ends, as --grep finds its text anywhere";
 	default:
 		return c->negated ? "a list: give one --filter for each value" :
 		    "a list: make one run for each value, or use --judge";

@@ -17,7 +17,7 @@ enum notation {
 	NOTATION_LIST,		/* a,b */
 	NOTATION_TOPIC,		/* order.# */
 	NOTATION_SUBSTRING,	/* order after "body~" */
-	NOTATION_GLOB		/* order* after "=" */
+	NOTATION_GLOB		/* order* after "=", or in --grep */
 };
 
 enum notation notation_of(const struct condition *condition);
