@@ -106,7 +106,7 @@ check_table() {
 # bats test_tags=core
 @test "a sender refuses a misplaced option, a missing message, and a second source or destination" {
 	check_table <<-'END'
-		slip 64 send hi -q A :: '-q' is misplaced: put it before all other words, or put -- there to send it as text :: -
+		slip 64 send hi -q A :: '-q' is misplaced: put it before all other words, or put -- before them all to send it as text :: -
 		remedy send -q A hi :: A: hi
 		remedy send -- hi -q A :: hello: hi -q A
 		slip 64 send -q A hi --password x :: '--password' is misplaced :: -
@@ -236,8 +236,12 @@ check_table() {
 		like new_task job && worker -c 1 :: A: a.txt
 		like new_task job && worker -q task_queue -c 1 :: A: a.txt
 		like listen worker -e amq.fanout :: A: a.txt
-		like listen worker -x -q $q :: A: a.txt
+		slip 64 worker -x -q A -c 1 :: the messages of queue 'A' :: A: a.txt
 		slip 64 worker -q A -c 1 -- rm -f {} :: {} is not replaced: put '-I {}' before the command, or to pass it as text, run the command with sh -c :: A: a.txt
+		slip 64 worker -q A -c 1 -- rm -f out/{} :: {} is not replaced :: A: a.txt
+		like worker -q A -c 1 -- echo --data={} '{"a":{}}' :: --data={} {"a":{}}
+		slip 64 worker -q A -c 1 -I {} -- sh -c "$EMPTY" sh {} :: the shell's script is empty, so every job would be acknowledged undone :: A: a.txt
+		like worker -q A -c 1 -- sh -c 'cat' "$EMPTY" :: a.txt
 		remedy worker -q A -c 1 -I {} -- rm -f {} && [ ! -e a.txt ] :: -
 		remedy worker -q A -c 1 -- sh -c 'echo {}' :: {}
 		like worker -q A -c 1 -- xargs -I {} echo {} :: a.txt
@@ -277,8 +281,11 @@ check_table() {
 @test "expect refuses what would pass a test by mistake" {
 	check_table <<-'END'
 		given exchange declare $x topic
-		slip 64 none --filter 'body~^err' -- send -e $x error :: could pass the test by mistake, because '^err' looks like a regular expression: write a glob for the whole field, as in --filter 'body~*TEXT*' :: -
-		slip 64 none --filter 'body~err' -- send -e $x error :: looks like a part of the body: write a glob for all of it, as in --filter 'body~*TEXT*' :: -
+		slip 64 none --filter 'body~^err' -- send -e $x error :: could pass the test by mistake, because '^err' looks like a regular expression: write a glob for the whole field, as in --filter 'body~err*' :: -
+		remedy none --filter 'body~err*' -- send -e $x error &>/dev/null; echo $? :: 1
+		slip 64 none --grep '*err*' -- send -e $x error :: looks like a glob: leave out the * at its ends, as --grep finds its text anywhere :: -
+		remedy none --grep err -- send -e $x error &>/dev/null; echo $? :: 1
+		slip 64 none --filter 'body~err' -- send -e $x error :: looks like a part of the body: write a glob for all of it, as in --filter 'body~*err*' :: -
 		remedy none --filter 'body~*err*' -- send -e $x error &>/dev/null; echo $? :: 1
 		slip 64 none --filter 'body~*A*|*B*' -- send -e $x B :: looks like a list: make one run for each value, or use --judge :: -
 		remedy none --filter 'body~*A*' -- expect -e $x --none -W 0.5 --filter 'body~*B*' -- send -e $x B &>/dev/null; echo $? :: 1
@@ -294,6 +301,9 @@ check_table() {
 		like none :: -
 		slip 64 none -r "$EMPTY" -- send -e $x -r a 1 :: a routing key is empty; if that is meant, add --filter 'routing_key=""' :: -
 		remedy none -r '' --filter 'routing_key=""' -- send -e $x 1 &>/dev/null; echo $? :: 1
+		slip 64 none -r a,b -- send -e $x -r b 1 :: 'a,b' looks like a list: repeat -r for each key, or if it is one key, add --filter routing_key :: -
+		remedy none -r a -r b -- send -e $x -r b 1 &>/dev/null; echo $? :: 1
+		remedy none -r a,b --filter routing_key -- send -e $x -r a,b 1 &>/dev/null; echo $? :: 1
 		slip 64 expect -e $x -W 1 send -e $x 1 --none :: '--none' is misplaced: put it before the command, or put -- there to give it to the command :: -
 		remedy none -- true --grep x :: -
 		like none true -q -e :: -
@@ -312,6 +322,9 @@ check_table() {
 		given queue declare $q.1 && exchange declare $x.1 topic
 		slip 67 queue delete "$q.*" :: there is none, and delete takes no pattern; to delete every match, run both of these commands: rmq queue list 'PATTERN' | cut -f 1 | xargs -r -d '\n' -n 1 rmq queue delete -- :: -
 		slip 67 exchange delete "$x.*" :: rmq exchange list 'PATTERN' | cut -f 1 | xargs -r -d '\n' -n 1 rmq exchange delete -- :: -
+		slip 67 queue delete --if-empty --if-unused "$q.*" :: rmq queue delete --if-empty --if-unused -- :: -
+		slip 67 exchange delete --if-unused "$x.*" :: rmq exchange delete --if-unused -- :: -
+		slip 64 queue delete --if-empty "$EMPTY" :: a queue needs a name :: -
 		like queue declare "$q.*" && queue delete "$q.*" && depth $q.1 :: 0
 		like queue delete $q.missing && exchange delete $x.missing :: -
 		slip 64 sandbox --prune 6 :: needs a unit, as in 30min, 6h or 2d :: -
@@ -351,8 +364,10 @@ check_table() {
 		slip 64 exchange bind amq.fanout $x --match any --arg x-region=eu :: need --match=any-with-x :: -
 		slip 64 receive_logs_headers -e $x -W 1 x-region=eu :: need --match=all-with-x :: -
 		remedy queue bind A $x --arg x-region=eu --match=all-with-x && send -e $x -H x-region=eu 1 && send -e $x --require-route=no -H x-region=us 2 :: A: 1
+		slip 64 queue bind A $x region=eu :: a headers exchange ignores the key, and would pass on every message; write --arg region=eu :: -
 		like queue bind A $x --arg region=eu && send -e $x -H region=eu 1 :: A: 1
 
+		like bound direct a=b && send -e $x -r a=b 1 :: A: 1
 		like bound direct key --arg x-note=1 && send -e $x -r key 1 :: A: 1
 
 		given exchange declare $x.rest fanout && queue bind B $x.rest && exchange declare --alternate-exchange $x.rest $x topic
@@ -364,6 +379,7 @@ check_table() {
 
 		given exchange declare --alternate-exchange amq.fanout $x headers
 		slip 78 receive -e $x -W 1 :: use receive-logs with operands such as NAME=VALUE, or insist there with --match=all :: -
+		slip 78 receive-logs -e $x -q A --until-empty :: cannot take every message of exchange :: -
 		slip 0 listen receive-logs -e $x --match=all :: has an alternate exchange :: -
 
 		like exchange declare $x topic && listen receive -e $x :: -

@@ -118,9 +118,9 @@ two_messages() {
 @test "a format that shows nothing of the consumed messages gets a warning" {
 	local none='--format has no field, so messages are consumed without being shown; %s is the body'
 	local absent='the first message has no field of --format, and is consumed without being shown; %s is the body'
+	warns_on_terminal two_messages 1 <<<"receive -q $q -c 2 -F '100%%\n'|$none"
 	everywhere=1 warns_on_terminal two_messages '{"id": 1}' <<-END
 		receive -q $q -c 2 -F '{}\n'|$none
-		receive -q $q -c 2 -F '100%%\n'|$none
 		receive -q $q -c 2 -F ''|$none
 		receive -q $q -c 2 -F '%{payload}\n'|$absent
 		receive -q $q -c 2 -F '%c %{header:.id}\n'|$absent

@@ -38,7 +38,7 @@ refuse_password(const struct opt *const *groups, char *operands[])
 
 		if (urls != NULL && has_password(urls))
 			tool_usage("a misplaced -u or --url would publish its password: "
-			    "put it before all other words, or put -- there to send it as text");
+			    "put it before all other words, or put -- before them all to send it as text");
 	}
 }
 
@@ -71,8 +71,8 @@ report(const char *word, enum reaction reaction, bool in_command)
 		tool_warn("'%.*s' is misplaced: put it before the command, or put -- there to give it to the command",
 		    len, word);
 	else if (reaction == REFUSE)
-		tool_warn("'%.*s' is misplaced: put it before all other words, or put -- there to send it as text", len,
-		    word);
+		tool_warn("'%.*s' is misplaced: put it before all other words, "
+		    "or put -- before them all to send it as text", len, word);
 	else if (in_command)
 		tool_warn("warning: '%.*s' is given to the command, not to %s: "
 		    "move it before the command, or put -- there to silence this", len, word, tool_name());

@@ -129,7 +129,8 @@ names(void **state)
 {
 	(void)state;
 	assert_int_equal(run("/usr/bin/emit-log", "a", "-e", NULL), 64);
-	prints("emit-log: '-e' is misplaced: put it before all other words, or put -- there to send it as text\n");
+	prints("emit-log: '-e' is misplaced: put it before all other words, "
+	    "or put -- before them all to send it as text\n");
 	run("emit-log", "--", "a", "-e", NULL);
 	prints("emit-log: fanout logs, 2: a\n");
 	run("emit_log", NULL);
