@@ -9,6 +9,7 @@ enter_tests() {
 	export RMQ_ENTRY=permitted
 	"$tests/../scripts/broker" owns-url || RMQ_ENTRY=foreign
 	isolate "$tests/.."
+	export XDG_STATE_HOME=${BATS_RUN_TMPDIR:-$tests/../build}/state # for the backups of runs that fail on purpose
 	# Until the test has its virtual host, nothing may fall back to localhost:5672, not even a teardown.
 	export AMQP_URL=${AMQP_URL:-amqp://127.0.0.1:1}
 
