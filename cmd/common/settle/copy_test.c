@@ -119,7 +119,8 @@ take_outcome(struct copy_test *t, const struct outbox_event *e)
 static void
 submit(struct copy_test *t)
 {
-	const struct rmq_properties properties = { .expiration = rmq_bytes(RMQ_TEST_EXPIRATION) };
+	const struct rmq_properties properties = { .any_expiration = true,
+	    .expiration = rmq_bytes("rmq-tools only tests whether it may publish") };	/* for the broker's log */
 	struct rmq_message m = { .exchange = rmq_bytes(""), .routing_key = rmq_bytes(""), .properties = &properties,
 	    .body = rmq_bytes("test") };
 	struct rmq_error error = { 0 };

@@ -165,6 +165,8 @@ what_brokers_refuse_is_refused(void **state)
 	}
 	p.expiration = rmq_bytes("0315360000000");
 	assert_int_equal(properties_encode(&p, out, ROOM, NULL), 2 + 1 + 13);
+	p = (struct rmq_properties){ .expiration = rmq_bytes("10s"), .any_expiration = true };
+	assert_int_equal(properties_encode(&p, out, ROOM, NULL), 2 + 1 + 3);
 	p = (struct rmq_properties){ 0 };
 	assert_int_equal(properties_encode(&p, out, ROOM, NULL), 2);
 }
