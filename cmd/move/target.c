@@ -71,3 +71,10 @@ target_finish(struct move_target *t)
 {
 	return t->ops->finish != NULL ? t->ops->finish(t) : EX_OK;
 }
+
+void
+target_advise(const struct move_target *t)
+{
+	if (t->ops->advise != NULL)
+		t->ops->advise(t);
+}
