@@ -4,6 +4,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "match/hooks.h"
 #include "move/mover.h"
 #include "tool/tool.h"
 
@@ -30,11 +31,15 @@ move_stop(struct mover *m)
 	scan_stop(&m->scan, -1);
 }
 
+/* A dry run has given each delivery to the scan on its arrival.  A message that failed may have a transformed body. */
 void
 move_hold(struct mover *m, const struct rmq_delivery *d, enum move_stay reason)
 {
+	bool has_failed = reason == STAY_REFUSED || reason == STAY_NOWHERE;
+
 	move_ledger_hold(&m->ledger, reason);
-	scan_hold(&m->scan, d->tag);
+	if (!m->plan->dry_run)
+		scan_hold(&m->scan, d->tag, has_failed && hooks_options()->transform != NULL ? NULL : d);
 }
 
 bool

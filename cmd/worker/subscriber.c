@@ -99,7 +99,7 @@ gather_queue_facts(struct worker *w, struct admission_facts *f)
 static void
 count_unstarted(const struct worker *w, struct admission_facts *f)
 {
-	bool can_copy = !unsettled_errors(w->unsettled).cannot_replace;
+	bool can_copy = !copies_errors(unsettled_copies(w->unsettled)).cannot_replace;
 	const struct task *t;
 
 	f->counted_since = f->now;
@@ -275,6 +275,7 @@ subscriber_is_idle(const struct worker *w)
 {
 	bool open = w->admission.state == ADMISSION_OPEN && !w->admission.paused;
 
-	return !shutdown_requested(&w->shutdown) && schedule_empty(&w->schedule) && unsettled_idle(w->unsettled) &&
-	    w->link.up && (rmq_consuming(w->mq) ? open : counters_at_limit(&w->counters));
+	return !shutdown_requested(&w->shutdown) && schedule_empty(&w->schedule) &&
+	    copies_idle(unsettled_copies(w->unsettled)) && w->link.up &&
+	    (rmq_consuming(w->mq) ? open : counters_at_limit(&w->counters));
 }

@@ -87,7 +87,7 @@ lookback_delivered(struct lookback *l, const struct rmq_delivery *d)
 	int64_t offset = stream_offset_of(l->scan->mq, d);
 
 	if (rmq_queue_type(l->scan->mq, d->consumer) != RMQ_QUEUE_STREAM) {
-		unsettled_add(l->scan->unsettled, d, l->queues[source]);
+		scan_add(l->scan, d, l->queues[source]);
 	} else if (d->consumer < 2 * l->nqueues) {
 		s->first_new = offset >= 0 ? MIN(offset, s->first_new) : s->first_new;
 		s->held_tag = d->tag;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* notices - the warnings of unsettled.c about delivery limits; all but those of failed copies are printed once */
+/* notices - the warnings about delivery limits; all but those of failed copies are printed once */
 #ifndef NOTICES_H
 #define NOTICES_H
 
@@ -8,6 +8,7 @@
 struct notices {
 	struct rmq	*mq;
 	bool		 browsing;	/* the caller requeues messages on purpose, even at their first delivery */
+	bool		 took;		/* the caller has acknowledged a message */
 	uint64_t	 exempt;	/* a bit for each consumer whose queue has a safe limit from `worker --setup' */
 	const char	*counting;	/* a queue that counts requeues against an unknown limit, or NULL */
 	bool		 warned_limit, warned_copying, warned_nacked;
@@ -15,7 +16,7 @@ struct notices {
 	char		 first_message[600], first_cause[600];	/* of those: its label and queue, and why it failed */
 };
 
-void	notices_exempt(struct notices *n, unsigned consumer);
+void	notices_exempt(struct notices *n, unsigned consumer);	/* suppresses the warnings about its queue's limit */
 bool	notices_is_exempt(const struct notices *n, const struct rmq_delivery *d, const char *queue);
 void	notices_delivered(struct notices *n, const struct rmq_delivery *d, const char *queue);
 /*

@@ -36,7 +36,7 @@ void	handover_check(struct handover *h, const struct rmq_delivery *d, const char
 /* Holds a delivery, already added to `unsettled', until the end.  `set_up': the queue dead-letters to QUEUE.dead. */
 void	handover_hold(struct handover *h, const struct rmq_delivery *d, bool set_up);
 /*
- * Call in each loop iteration once no job is left.  Returns true if the session may be closed after unsettled_idle().
+ * Call in each loop iteration once no job is left.  Returns true if the session may be closed after copies_idle().
  */
 bool	handover_run(struct handover *h, size_t prefetch, bool cancelled, bool consuming);
 int64_t	handover_deadline(const struct handover *h);	/* when the wait for deliveries ends; -1: no time is set */

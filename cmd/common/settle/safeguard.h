@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * safeguard - keeps a backup of the messages that a scan puts at risk, for as long as they may be lost
+ *
+ * These are written ahead, to one file for each queue:
+ *
+ *	an exhausted dead letter (see wear.h)	as soon as it is held, because a kill would drop it
+ *	before RabbitMQ 4.3, a redelivery	likewise, because an unstated limit may drop it at any requeue
+ *	any other message that is copied	before its copy, for which a limit in bytes may drop messages
+ *
+ * The file is deleted when a count shows that nothing is missing (see recount.h), or when an exact backup replaces it:
+ * that of the failed copies, or that of the exhausted messages of a lost connection.  The latter is deleted if they
+ * come back.  A receiver that takes its messages browses no queue, and gets only that last kind of backup.
+ */
+#ifndef SETTLE_SAFEGUARD_H
+#define SETTLE_SAFEGUARD_H
+
+#include "settle/browse.h"
+#include "settle/unsettled.h"
+
+struct safeguard;
+
+/* The arguments must outlive the result.  Exits if there is no memory. */
+struct safeguard *safeguard_new(const struct browse_config *config, struct rmq *mq, const struct browse *browse,
+	    struct unsettled *unsettled);
+
+void	safeguard_delivered(struct safeguard *g, const struct rmq_delivery *d, const char *queue);	/* once added */
+void	safeguard_hold(struct safeguard *g, uint64_t tag, const struct rmq_delivery *d);	/* see scan_hold() */
+void	safeguard_sync(struct safeguard *g);	/* makes durable what was written ahead */
+bool	safeguard_event(struct safeguard *g, const struct rmq_event *e);	/* true if it was meant only for this */
+void	safeguard_lost(struct safeguard *g);	/* call before unsettled_lost() */
+
+/* These return the queue of an exhausted message that needs a copy, or NULL.  The second one searches all. */
+const char *safeguard_exhausted(const struct safeguard *g, uint64_t tag);
+const char *safeguard_any_exhausted(const struct safeguard *g);
+bool	safeguard_saw_exhausted(const struct safeguard *g);	/* true once any delivery was exhausted */
+
+/* Call the first before the messages go back and the second afterwards, each until it returns true. */
+bool	safeguard_count_before(struct safeguard *g);
+bool	safeguard_count_after(struct safeguard *g);
+int64_t	safeguard_counted_at(const struct safeguard *g);	/* when it last asked for a count; 0: it has not */
+int64_t	safeguard_deadline(const struct safeguard *g);		/* when a count is next due; -1: none is */
+/* A full queue counts only its ready messages.  Returns whether the scan may take them all, to make room for copies. */
+bool	safeguard_may_take_all(const struct safeguard *g);
+
+/* Names the backups that stay, and frees the safeguard.  Returns true if messages may have been dropped. */
+bool	safeguard_finish(struct safeguard *g);
+
+#endif
