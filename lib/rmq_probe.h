@@ -59,6 +59,8 @@ const char	*rmq_order_in_doubt(const struct rmq *mq);
 enum rmq_queue_type rmq_queue_type(const struct rmq *mq, unsigned consumer);
 /* Starts to find out the type of a consumer's queue, unless the second channel is busy.  The broker logs an error. */
 void		 rmq_probe_type(struct rmq *mq, unsigned consumer);
+/* After RMQ_READY: the ready messages of a declared queue, before the session took any.  0 can also mean unknown. */
+uint32_t	 rmq_declared_length(const struct rmq *mq, const char *queue);
 /*
  * What is known of an exchange after RMQ_READY.  That is nothing without the configure permission or for amq.*, and
  * never what a policy sets.

@@ -76,6 +76,14 @@ rmq_exchange_facts(const struct rmq *mq, const char *exchange)
 	return (struct rmq_exchange_facts){ 0 };
 }
 
+uint32_t
+rmq_declared_length(const struct rmq *mq, const char *queue)
+{
+	const struct step *s = steps_find_queue(mq, rmq_bytes(queue));
+
+	return s != NULL && s->attempt.done ? s->attempt.messages : 0;
+}
+
 bool
 rmq_exchange_is_transient(const struct rmq *mq, const char *exchange)
 {
