@@ -2,8 +2,9 @@
 # The static rmq and its links, for a user who is nobody: a step of CI, a Job of Kubernetes, a worker's base.
 #
 #	docker build -t rmq-tools .
-#	docker run --rm -e AMQP_URL=amqp://guest:guest@broker rmq-tools send -q orders hello
+#	docker run --rm -v rmq-state:/state -e AMQP_URL=amqp://guest:guest@broker rmq-tools send -q orders hello
 #
+# Backups go into the volume /state. Name it as above, because --rm deletes a volume that has no name.
 # Any other image can take the file: COPY --from=rmq-tools /usr/bin/rmq /usr/local/bin/
 # If the mirror lacks curl's source package, rmq is linked dynamically instead, and works only in this image.
 # The base can come from a registry of your own: --build-arg BASE=registry.example/debian:13
@@ -21,6 +22,8 @@ COPY --from=build /out /usr
 RUN if [ -d /usr/lib/rmq-tools ]; then libraries='libssl3 libcurl4'; fi && \
 	apt-get update && apt-get install -y --no-install-recommends ca-certificates $libraries && \
 	rm -rf /var/lib/apt/lists/* /var/cache/apt/*
-RUN rmq unpack /usr
+RUN rmq unpack /usr && install -d -m 1777 /state
+ENV XDG_STATE_HOME=/state
+VOLUME /state
 USER 65534:65534
 CMD ["rmq"]

@@ -143,6 +143,16 @@ install_old_package() {
 	await has_logged 'home: /var/lib/.*rmq-worker/pictures'
 }
 
+@test "a backup that is made in the worker's unit outlives it" {
+	systemctl start "$worker"
+	rmq send -q unwanted one
+	job "rmq move -u $AMQP_URL --discard unwanted; touch discarded"
+	await test -e "$state/discarded"
+	systemctl stop "$worker"
+	rmq send -J --restore -f "$state"/.local/state/rmq-tools/discarded-unwanted-*.jsonl
+	[ "$(rmq receive -q unwanted --until-empty)" = one ]
+}
+
 @test "a drop-in can move the worker's state directory" {
 	drop_in "$worker" $'StateDirectory=\nStateDirectory=rmq-moved\nWorkingDirectory=%S/rmq-moved'
 	systemctl start "$worker"
@@ -234,6 +244,15 @@ install_old_package() {
 		ships "end $round"
 	done
 	diff <(zcat -f "$archive".{3.gz,2.gz,1} "$archive") <(sed 's/^/nginx.info:/' /var/log/nginx/access.log)
+}
+
+@test "a collector's folder for backups is writable, and outlives it" {
+	start_all
+	pid=$(main_pids "$collector")
+	folder=$(tr '\0' '\n' <"/proc/$pid/environ" | sed -n 's/^XDG_STATE_HOME=//p')
+	nsenter -t "$pid" -m -S "$(awk '/^Uid:/ { print $2 }' "/proc/$pid/status")" touch "$folder/probe"
+	systemctl stop "$collector"
+	[ -e "$folder/probe" ]
 }
 
 # PCRE2 then interprets a pattern, because its JIT compiler gets no memory.
