@@ -35,6 +35,7 @@ stdout      74            -             -             74
 output      74            74            -             74
 folder      74            74,74         73            74
 discard     74            74            -             74
+discarded   74            0,0           -             74
 stream      73(,74)+      0(,0)+        73(,74)+      73(,74)+
 checkpoint  73,74         0,0           73,74         73,74
 follow      73(,74)+      0(,0)+        73(,74)+      73(,74)+
@@ -47,7 +48,7 @@ report      73            0             73            73
 junit       73,73         0,0           73,73         73,73
 once        73,74         0             73            73,74
 joblog      -             -             -             0
-rescue      75            75,75         -             75
+rescue      75,75         75,75,75      -             75,75
 '
 
 # Each KIND_run handles the message "m" on the failing disk, and KIND_check then finds it.
@@ -120,10 +121,13 @@ set_aside_check() { [ "$(grep -l '^END ' spool/*/* | wc -l)" -eq 1 ]; }
 retry_run() { spool_unroutable && ! spool flush spool && "${disk[@]}" spool retry spool; }
 retry_check() { set_aside_check; }
 
+discarded_run() { send -q "$q" m && XDG_STATE_HOME=$PWD "${disk[@]}" move --discard "$q"; }
+discarded_check() { is_queued_or_in rmq-tools/discarded-*; }
+
 rescue_run() { XDG_STATE_HOME=$PWD "${disk[@]}" receive -u "$guest_url" -q "$worn" --peek -c 1 --delivery-limit 0; }
 rescue_check() {
 	await_depth 60 1 "$worn"
-	[[ $output == *'cannot save a backup'* ]] || grep -qw m rmq-tools/rescued-*
+	grep -qw m rmq-tools/rescued-*
 }
 
 # Make each call fail in turn, until a run has no more of them.
@@ -158,7 +162,7 @@ play() { # KIND...
 
 # bats test_tags=slow
 @test "each failure of a file of received messages" {
-	play stdout output folder discard
+	play stdout output folder discard discarded
 }
 
 # bats test_tags=slow

@@ -31,7 +31,7 @@ send_mixed() { # COUNT LOWEST
 # A quorum queue's last count can overtake the deliveries of arrivals, and then leaves those out.
 discarded_and_left_50() { # COUNT
 	local summary="^move: discarded $1 messages of queue '$q'; ([0-9]+) still ready and not examined\$"
-	[[ $output =~ $summary ]]
+	[[ ${lines[0]} =~ $summary && ${lines[1]} == 'move: saved a backup; '* && ${#lines[@]} -eq 2 ]]
 	[[ ${BASH_REMATCH[1]} -eq 50 || ($kind == *quorum && ${BASH_REMATCH[1]} -lt 50) ]]
 }
 

@@ -216,7 +216,7 @@ saved() { # FILE
 }
 
 # bats test_tags=core
-@test "a rescue file and its directories are synced before the requeue" {
+@test "a rescue file and its directories are synced before the copy and before the requeue" {
 	declare_queue "$q" '{"x-queue-type": "quorum"}'
 	send -q "$q" a
 	need_control ctl
@@ -225,8 +225,8 @@ saved() { # FILE
 	await_depth 60 1 "$q"
 	XDG_STATE_HOME=$PWD/state run -75 traced receive -u "$guest_url" -q "$q" --peek -c 1 --delivery-limit 0
 	delete_guest rmq-test-syncs
-	did 'publish, mkdir state, sync ., mkdir state/rmq-tools, sync state, sync state/rmq-tools' \
-		'write state/rmq-tools/ID, sync state/rmq-tools/ID, nack'
+	local save='sync state/rmq-tools, write state/rmq-tools/ID, sync state/rmq-tools/ID'
+	did "mkdir state, sync ., mkdir state/rmq-tools, sync state, $save" "publish, $save, nack, unlink state/rmq-tools/ID"
 }
 
 @test "worker --once syncs a new file, and each id before the ack" {
