@@ -8,7 +8,7 @@ setup() {
 	need_control management
 	new_vhost
 	AMQP_MANAGEMENT_URL=$("$broker" management-url)
-	export AMQP_MANAGEMENT_URL no_proxy='*'
+	export AMQP_MANAGEMENT_URL no_proxy='*' XDG_STATE_HOME=$PWD
 	queue=jobs job=$tests/healthy/job
 	declare -gA services=()
 	touch sent runs trace counts

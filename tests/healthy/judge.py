@@ -43,6 +43,7 @@ def observed():
         "Again": trace.count("requeued again"),
         "Consumers": statistics.median_low(map(int, lines("counts"))),
         "Findings": findings(),
+        "Files": [str(path) for path in Path().glob("rmq-tools/*")],
     }
 
 
