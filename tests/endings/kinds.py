@@ -222,8 +222,6 @@ class Move(Consume):
         counts = Counter({name: int(count) for name, count in re.findall(r"(\S+)=(\d+)", self.text("stderr"))})
         if not counts["moved"] <= self.queued("T").total() <= counts["moved"] + counts["in-doubt"]:
             yield f"the summary disagrees with the {self.queued('T').total()} messages in the target"
-        if status == 0 and not self.text("stderr"):
-            yield "the move was cut short in silence"
 
 
 class Reply(Consume):

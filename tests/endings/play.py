@@ -100,7 +100,7 @@ def judge(cell, kind, status, late):
     shown = "sig" if -status == STOPS[cell.stop] else str(status)
     if shown != cell.status and not late:
         yield f"the status is {shown}, not {cell.status}"
-    if status > 1 and not kind.text("stderr"):
+    if status > 0 and not kind.text("stderr"):
         yield "the failure is not explained"
     if re.search("Sanitizer|runtime error", kind.text("stderr")):
         yield "a sanitizer has found an error"

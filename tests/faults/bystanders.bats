@@ -31,10 +31,10 @@ listeners() {
 
 others() {
 	cat <<-END
-		0   130 0   141 receive [-c 3] --peek --rate 50 -q classic
-		0   130 0   141 receive [-c 3] --peek --rate 50 -q quorum
-		0   130 0   141 move [-c 3] --dry-run --rate 50 classic idle
-		0   130 0   141 move [-c 3] --dry-run --rate 50 quorum idle
+		0   130 1   141 receive [-c 3] --peek --rate 50 -q classic
+		0   130 1   141 receive [-c 3] --peek --rate 50 -q quorum
+		0   130 1   141 move [-c 3] --dry-run --rate 50 classic idle
+		0   130 1   141 move [-c 3] --dry-run --rate 50 quorum idle
 		0   130 143 141 queue list [-W 0.1] --watch=0.1
 		0   130 143 74  queue stat [-W 1] --watch=0.1 classic quorum
 		0   -   -   74  queue info quorum

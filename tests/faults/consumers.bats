@@ -68,7 +68,7 @@ pause_leader() { # LINE COMMAND...
 	pause_leader "receive: cannot tell whether queue '$q' is empty: it has no leader, or is too busy to answer; waiting" \
 		receive -p 512 --rate 500 --until-empty -q "$q"
 	kill -TERM "$it_pid"
-	expect_status 0 it
+	expect_status 1 it
 	queue purge "$q"
 	pause_leader "move: cannot tell whether queue '$q' is empty: it has no leader, or is too busy to answer" \
 		move -p 2000 --rate 500 "$q" "$q.to"

@@ -127,7 +127,7 @@ flush_before_ready() { # PROXY_OPTION...
 
 @test "a worker that is stopped while it asks for the exchange's type exits as with --type" {
 	for type in '' --type=fanout; do
-		for ending in 0:--until-empty 1:--until-done; do
+		for ending in 0:--timeout=120 1:--until-empty 1:--until-done; do
 			start_connecting worker -q "$q" -e "$q" $type "${ending#*:}" --connect-timeout 120 true
 			kill "$client_pid"
 			expect_status "${ending%:*}" client

@@ -173,7 +173,7 @@ says() { [[ $output == *"move: "*"$1"* ]]; } # TEXT
 	await_depth 10 2 "$t"
 	kill -TERM "$mover_pid"
 	queue purge "$q.gate"
-	expect_status 0 mover
+	expect_status 1 mover
 	[ "$(depth "$q")" -eq 0 ]
 }
 

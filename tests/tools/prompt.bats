@@ -81,7 +81,7 @@ ways=(typed scripted wrapped unattended)
 }
 
 @test "receive-logs can be stopped while it asks for the type" {
-	for row in 'INT 130' 'TERM 0' 'TERM 1 -c1'; do
+	for row in 'INT 130' 'TERM 0' 'TERM 1 -c1' 'HUP 1 --until-empty'; do
 		read -r signal expected option <<<"$row"
 		spawn silent socat -d -d -u TCP-LISTEN:0,bind=127.0.0.1 OPEN:/dev/null
 		await_log 'listening on' silent.err

@@ -167,11 +167,48 @@ strand_retry() {
 	await_depth 10 1 "$queue.retry.10m"
 	kill -TERM "$w_pid"
 	expect_status 1 w
-	[ "$(tail -n 1 w.err)" = 'worker: stopped before all jobs were done' ]
+	[ "$(tail -n 1 w.err)" = 'worker: stopped by a signal; jobs may be left' ]
 	run -1 on_terminal "worker ${options[*]} --until-done -W 2 ./job"
 	[ "$output" = "worker: waiting for 1 job in the retry queues of '$queue'
-worker: stopped before all jobs were done" ]
+worker: stopped by the time limit; jobs may be left" ]
 	run -0 worker "${options[@]}" --until-empty ./job
+}
+
+# Starts a worker, and waits for its first job, which runs until the file "go" exists.
+spawn_busy() { # OPTION...
+	rm -f begun go
+	spawn w worker -q "$queue" "$@" -- sh -c 'touch begun; until [ -e go ]; do sleep 0.05; done'
+	await 10 test -e begun
+}
+
+# bats test_tags=core
+@test "--until-empty gives 1 after SIGTERM or SIGHUP, and does not claim that jobs are left after the last" {
+	put 1 2
+	for signal in TERM HUP; do
+		spawn_busy --until-empty
+		kill -$signal "$w_pid"
+		touch go
+		expect_status 1 w
+		[ "$(cat w.err)" = 'worker: stopped by a signal; jobs may be left' ]
+	done
+	await_depth 10 0 "$queue"
+}
+
+@test "--until-empty keeps 0 after fleet drain, and after a signal in the last job that a limit allows" {
+	put 1 2 3 4 5
+	for limit in --count=1 --max-jobs=1; do
+		spawn_busy --until-empty $limit
+		kill -TERM "$w_pid"
+		touch go
+		expect_status 0 w
+	done
+	for run in empty:0 done:1; do
+		spawn_busy --until-${run%:*} --fleet "$queue"
+		fleet "$queue" drain -c 1 -W 60
+		touch go
+		expect_status "${run#*:}" w
+	done
+	[ "$(tail -n 1 w.err)" = 'worker: stopped by fleet drain; jobs may be left' ]
 }
 
 @test "--count and --max-jobs give 1 if they leave jobs, and 0 if they do not" {

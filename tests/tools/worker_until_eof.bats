@@ -143,7 +143,7 @@ write_stages() { # PAGE-THAT-FAILS
 @test "a time limit before the end of the input gives 1" {
 	mkfifo input
 	run -1 worker -q "$queue" --until-eof -W 2 -- true <>input
-	[[ $output == *"stopped before all jobs were done" ]]
+	[[ $output == *"stopped by the time limit; jobs may be left" ]]
 }
 
 @test "an input that cannot be read gives 74, a terminal 64, and a missing queue with --declare=passive 67" {
@@ -160,7 +160,7 @@ write_stages() { # PAGE-THAT-FAILS
 	run -1 timeout -s KILL 20 worker -q "$queue" --until-eof -c 1 -- true <>input
 	await_depth 10 1 "$queue"
 	run -1 worker -q "$queue" --until-eof -c 1 -W 3 -- true <>input
-	[[ $output == *"stopped before all jobs were done" ]]
+	[[ $output == *"stopped by the time limit; jobs may be left" ]]
 	put c
 	run -0 worker -q "$queue" --until-eof -c 1 -- true </dev/null
 }

@@ -29,7 +29,9 @@ static const struct row {
 	{ 0,  0, { .closed = true, .prefetch_full = true, ONE(REPEATED) } },
 
 	/* Signals. */
-	{ 0,  LINE(CUT_SHORT), { TERM, MOVED } },
+	{ 1,  LINE(CUT_SHORT), { TERM, MOVED } },
+	{ 0,  0, { TERM, MOVED, .drained = true } },
+	{ 0,  0, { TERM, MOVED, .count = 5 } },
 	{ 1,  LINE(CUT_SHORT), { TERM, MOVED, .until_done = true } },
 	{ 1,  LINE(FEWER), { TERM, MOVED, .count = 6 } },
 	{ 0,  0, { .closed = true, .signal = SIGINT, .count = 6, .until_done = true } },
@@ -75,7 +77,7 @@ static const struct row {
 	{ 75, LINE(RUN), { .closed = true, .run_status = 69, .totals.again = 2 }, 2 },
 	{ 75, LINE(RUN) | LINE(UNVERIFIED), { .closed = true, .run_status = 1, .unverified_acks = 2 }, 2 },
 	{ 0,  0, { DONE, MOVED, .until_done = true, .lost_acks = 2 }, 2 },
-	{ 0,  LINE(CUT_SHORT), { TERM, MOVED, .lost_acks = 2 }, 2 },
+	{ 75, LINE(CUT_SHORT), { TERM, MOVED, .lost_acks = 2 }, 2 },
 	{ 75, LINE(CUT_SHORT), { TERM, MOVED, .until_done = true, .lost_acks = 2 }, 2 },
 	{ 75, LINE(CUT_SHORT) | LINE(UNVERIFIED), { TERM, MOVED, .until_done = true, .unverified_acks = 2 }, 2 },
 	{ 75, LINE(LEFT_OUT), { DONE, MOVED, .until_done = true, .left_out = true, .totals.again = 2 }, 2 },

@@ -58,6 +58,12 @@ static const struct row {
 	{ "F", STAGE_DRAINING, 0, 0, { .gave_up = true } },
 	{ "L", STAGE_DRAINING, 1, 0, { .until = FINISH_WHEN_DONE } },
 	{ "T", STAGE_DRAINING, 1, 0, { .until = FINISH_WHEN_DONE } },
+	{ "T", STAGE_DRAINING, 1, 0, { .until = FINISH_WHEN_EMPTY }, { .max_taken = -1 } },
+	{ "T", STAGE_DRAINING, 0, 0, { .until = FINISH_WHEN_EMPTY }, { .max_taken = 1, .taken = 1, .succeeded = 1 } },
+	{ "T", STAGE_DRAINING, 0, 0, { .until = FINISH_WHEN_EMPTY }, { -1, .max_started = 1, .started = 1 } },
+	{ "NT", STAGE_DRAINING, 0, 0, { .until = FINISH_WHEN_EMPTY }, { .max_taken = -1 } },
+	{ "LT", STAGE_DRAINING, 0, 0, { .until = FINISH_WHEN_EMPTY }, { .max_taken = -1 } },
+	{ "DT", STAGE_DRAINING, 0, 0, { .until = FINISH_WHEN_EMPTY }, { .max_taken = -1 } },
 };
 
 static void
