@@ -251,8 +251,6 @@ class Stage(Consume):
 class Peek(Consume):
     def audit(self, status):
         yield from self.conserved(lambda: self.queued("Q"), False)
-        if "--peek" in self.command and status == 0 and not self.text("stderr"):
-            yield "the peek was cut short in silence"
 
 
 class Listen(Peek):

@@ -68,7 +68,7 @@ publish_steadily() { # [RATE]
 	seq -f %0100000.0f 2 100 | send -l -q "$q"
 	spawn_proxy --rate 125000
 	for _ in 1 2 3; do
-		receive -u "$through$vhost" -q "$q" --peek --until-empty -W 3 --delivery-limit 2 >/dev/null
+		run -1 receive -u "$through$vhost" -q "$q" --peek --until-empty -W 3 --delivery-limit 2 -F '%S\n'
 	done
 	receive -q "$q" -c 100 -W 60 -F '%d %s\n' | sed 's/ 0*/ /' >all
 	[ "$(grep -c true all)" -lt 30 ]
@@ -245,12 +245,12 @@ start_long_page() { # NAME COMMAND...
 # bats test_tags=slow
 @test "a peek that -W cuts short says how many it left out" {
 	fill classic 100
-	run -0 --separate-stderr receive -q "$q" --peek --rate 2 -W 4
-	[ "$stderr" = "receive: the peek ended early and left out $((100 - ${#lines[@]})) messages of queue '$q'" ]
+	run -1 --separate-stderr receive -q "$q" --peek --rate 2 -W 4
+	[ "${stderr_lines[0]}" = "receive: the peek ended early and left out $((100 - ${#lines[@]})) messages of queue '$q'" ]
 	q=$q.stream
 	fill stream 100
-	run -0 --separate-stderr receive -q "$q" --peek --offset first --rate 2 -W 4
-	[ "$stderr" = "receive: the peek ended early; queue '$q' may have more messages" ]
+	run -1 --separate-stderr receive -q "$q" --peek --offset first --rate 2 -W 4
+	[ "${stderr_lines[0]}" = "receive: the peek ended early; queue '$q' may have more messages" ]
 }
 
 # bats test_tags=slow

@@ -215,7 +215,7 @@ ways=(typed scripted wrapped unattended)
 	for how in typed scripted; do
 		run -0 $how "rmq -u $AMQP_URL queue stat $q && MANPAGER=cat rmq help contexts >page"
 		grep -q AMQP_CONTEXT page
-		run -0 $how "receive -q $q --peek >out"
+		run -1 $how "receive -q $q --peek >out"
 		[[ $output == *'add --until-empty to examine all'* ]]
 		run -64 $how 'worker --setup ./job.sh'
 		[[ $output == *'run this line once without the command, then without --setup'* ]]

@@ -79,7 +79,7 @@ move_tenth() { # OPTION...
 	local type
 	for type in classic quorum; do
 		fill_transient $type 66000
-		run -0 receive -q "$q" --peek --filter 'body~6553[56]' --delivery-limit -1
+		run -1 receive -q "$q" --peek --filter 'body~6553[56]' --delivery-limit -1
 		[[ $output == *65535*"has 465 more messages"* || $output == *"has 465 more messages"*65535 ]]
 		await_depth 60 66000 "$q"
 		receive -q "$q" --peek --until-empty --delivery-limit -1 | cmp - <(seq 66000)
@@ -117,7 +117,7 @@ unacknowledged() {
 	receive -q "$q" --peek --offset=first -c 30000 | cmp - <(seq 30000)
 	receive -q "$q" --peek --offset=first --filter 'body~*0' 2>err | cmp - <(seq 10 10 80000)
 	[ ! -s err ]
-	receive -q "$q" --peek --offset=first --filter 'body~*' >out 2>err
+	run -1 sh -c "receive -q $q --peek --offset=first --filter 'body~*' >out 2>err"
 	head -n 65535 out | cmp - <(seq 65535)
 	[ "$(wc -l <out)" -lt 80000 ]
 	grep -q 'may have more messages; add --until-empty' err

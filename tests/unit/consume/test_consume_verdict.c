@@ -25,6 +25,7 @@ static const struct row {
 } rows[] = {
 	/* Limits. */
 	{ 0,  0, { TAKE, .timed_out = true } },
+	{ 0,  0, { TAKE, .timed_out = true, .until_empty = true } },
 	{ 0,  0, { RUN(TAKE, 3), .taken = 3 } },
 	{ 1,  LINE(FEWER), { RUN(TAKE, 3), .taken = 2, .timed_out = true } },
 	{ 69, LINE(UNSUBSCRIBED), { .closed = true, .count = 3, .timed_out = true } },
@@ -41,7 +42,6 @@ static const struct row {
 	{ 0,  0, { RUN(TAKE, 3), .signal = SIGTERM, .until_empty = true, .taken = 3 } },
 	{ 1,  LINE(PEEK) | LINE(CUT_SHORT), { PEEK, .signal = SIGTERM } },
 	{ 0,  LINE(PEEK), { PEEK, .signal = SIGTERM, .drained = true } },
-	{ 0,  LINE(PEEK), { PEEK, .signal = SIGTERM, .timed_out = true } },
 	{ 1,  LINE(PEEK) | LINE(CUT_SHORT), { PEEK, .signal = SIGTERM, .drained = true, .output_pending = true } },
 	{ 1,  LINE(PEEK) | LINE(DISCONNECTED) | LINE(CUT_SHORT), { PEEK, .signal = SIGTERM, .disconnected = true } },
 	{ 1,  LINE(FEWER), { RUN(TAKE, 3), .signal = SIGTERM } },
@@ -84,9 +84,14 @@ static const struct row {
 	{ 75, LINE(PEEK) | LINE(ABANDONED), { UNCLOSED(PEEK), .abandoned = true } },
 
 	/* Peeks. */
-	{ 0,  LINE(PEEK), { PEEK, .drained = true, .peek.unseen = true } },
-	{ 1,  LINE(PEEK), { PEEK, .drained = true, .peek.unseen = true, .count_by = true } },
-	{ 1,  LINE(PEEK), { DONE(PEEK), .peek.unseen = true } },
+	{ 0,  LINE(PEEK), { PEEK, .drained = true } },
+	{ 1,  LINE(PEEK), { PEEK, .drained = true, .peek.unseen = true } },
+	{ 0,  LINE(PEEK), { PEEK, .drained = true, .peek.unseen = true, .sample = true } },
+	{ 1,  LINE(PEEK), { PEEK, .drained = true, .peek.unseen = true, .sample = true, .count_by = true } },
+	{ 1,  LINE(PEEK), { DONE(PEEK), .peek.unseen = true, .sample = true } },
+	{ 0,  LINE(PEEK), { RUN(PEEK, 3), .until_empty = true, .taken = 3 } },
+	{ 1,  LINE(PEEK) | LINE(CUT_SHORT), { PEEK, .timed_out = true } },
+	{ 1,  LINE(PEEK) | LINE(CUT_SHORT), { PEEK, .timed_out = true, .sample = true } },
 	{ 1,  LINE(PEEK), { PEEK, .drained = true, .peek.stalled = true } },
 	{ 1,  LINE(PEEK), { PEEK, .peek.alarmed = true } },
 	{ 1,  LINE(PEEK), { PEEK, .timed_out = true, .count_by = true } },
