@@ -40,6 +40,30 @@ pipeline() { bash -c "$1"'; exit "${PIPESTATUS[0]}"'; }
 	done
 }
 
+# bats test_tags=timing
+@test "head takes no more messages than it shows" {
+	fill "$q" 300
+	run -141 --separate-stderr pipeline "receive -q $q | { sleep 0.1; head -3; }"
+	[ "$output" = "$(seq 3)" ]
+	await_depth 10 297 "$q"
+	seq -f %020000g 30 | send -l -q "$q.large"
+	run -141 pipeline "receive -q $q.large --until-empty | head -3 >/dev/null"
+	await_depth 10 27 "$q.large"
+	fill "$q.stream" 300 --queue-type stream
+	run -141 pipeline "receive -q $q.stream --checkpoint state | head -3"
+	[ "$(receive -q "$q.stream" --checkpoint state -c 1)" = 4 ]
+}
+
+# bats test_tags=timing
+@test "a stop gives a late reader all that has arrived from an auto-delete queue" {
+	declare_queue "$q" '{}' '{"auto_delete": true}'
+	seq 30 | send -l -q "$q"
+	late='until read -t 0; do sleep 0.01; done; sleep 0.2; kill "$(cat pid)"; sleep 1; cat'
+	run -0 pipeline "{ echo \$BASHPID >pid; exec receive -q $q; } | { $late; }"
+	[ "$output" = "$(seq 30)" ]
+	run -67 queue stat "$q"
+}
+
 @test "a checkpoint does not pass unread messages" {
 	seq 100 | send -q "$q" -l --queue-type=stream
 	run -141 pipeline "receive -q $q --checkpoint state | { read; read; }"

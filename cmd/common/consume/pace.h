@@ -35,7 +35,7 @@ struct pace_facts {
 	uint64_t	 others;	/* the sum of the other queues' prefetches */
 	uint64_t	 remaining;	/* messages that --count leaves; UINT64_MAX without it */
 	uint64_t	 capacity;	/* this queue's share of the bytes that may be in flight */
-	uint64_t	 written, unread;	/* bytes of the output: all so far, and those still in its pipe */
+	uint64_t	 written, unread;	/* bytes of the output: all so far, and those still to be read */
 	bool		 blocked, reader_is_slow;
 };
 

@@ -12,7 +12,8 @@ gather_facts(const struct receiver *r, unsigned source)
 	struct pace_facts f = { .now = rmq_now(), .round_trip_ms = rmq_answer_time(r->mq),
 	    .in_effect = rmq_window(r->mq, source).prefetch,
 	    .remaining = limit_options.count < 0 ? UINT64_MAX : (uint64_t)limit_options.count - r->taken,
-	    .capacity = (uint64_t)rmq_progress(r->mq).capacity / r->what->nqueues, .written = r->out.written,
+	    .capacity = (uint64_t)rmq_progress(r->mq).capacity / r->what->nqueues,
+	    .written = r->out.written + output_withheld(&r->out),
 	    .blocked = r->out.blocked, .reader_is_slow = reader_is_slow(&r->out.reader) };
 
 	for (unsigned i = 0; i < r->what->nqueues; i++)
@@ -49,7 +50,7 @@ receiver_adjust_prefetch(struct receiver *r)
 		uint16_t n;
 
 		if (p->came >= p->n)
-			f.unread = (uint64_t)output_unread(&r->out);
+			f.unread = (uint64_t)output_unread(&r->out) + output_withheld(&r->out);
 		if ((n = pace_decide(p, &f)) > 0)
 			rmq_prefetch(r->mq, i, n, 0);
 		if (p->n != before)

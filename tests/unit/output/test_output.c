@@ -107,6 +107,37 @@ a_pipe_settles_what_is_written(void **state)
 	close_pipe(&out, fds);
 }
 
+#ifdef __linux__
+static void
+a_trickle_follows_the_reader_until_the_finish(void **state)
+{
+	static char large[20000];
+	struct output out;
+	char got[2 * sizeof large];
+	int fds[2];
+
+	(void)state;
+	open_pipe(&out, fds);
+	output_track_reader(&out, false);
+	output_trickle(&out);
+	put(&out, "one\n", 1);
+	put(&out, "two\n", 2);
+	output_lend(&out, large, sizeof large);
+	put(&out, "\n", 3);
+	put(&out, "four\n", 4);
+	output_io(&out, 0);
+	assert_int_equal(output_events(&out), 0);
+	assert_int_equal(read_some(fds[0], got, sizeof got), 4);
+	output_io(&out, 0);
+	assert_int_equal(out.settled, 1);
+	assert_int_equal(output_unread(&out), 4);
+	output_finish(&out);
+	assert_int_equal(read_some(fds[0], got, sizeof got), 4 + sizeof large + 6);
+	assert_memory_equal(got + 4 + sizeof large, "\nfour\n", 6);
+	close_pipe(&out, fds);
+}
+#endif
+
 static void
 cookie_zero_waits_for_nobody(void **state)
 {
@@ -614,6 +645,9 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_pipe_settles_what_is_written),
+#ifdef __linux__
+		cmocka_unit_test(a_trickle_follows_the_reader_until_the_finish),
+#endif
 		cmocka_unit_test(cookie_zero_waits_for_nobody),
 		cmocka_unit_test(a_slow_reader_blocks_nobody),
 		cmocka_unit_test(what_is_lent_is_kept),
