@@ -125,9 +125,9 @@ SCENARIOS = {
     "discard": Scenario(f"{MOVE} --discard=saved $Q", "$Q.out", queued=True, stopped=1, twice=True, quick=True,
                         before=f"printf {CUT} >saved",
                         after=f"grep -vx {CUT} saved | send $LIMITS -J --restore -q $Q.out"),
-    "discard-backup": Scenario(f"{MOVE} --discard $Q", "$Q.out", queued=True, stopped=1,
+    "discard-backup": Scenario(f"{MOVE} --discard $Q", "$Q.out", queued=True, stopped=1, ordered=False,
                                after="""find . -name '*.jsonl' -exec cat {} + | send $LIMITS -J --restore -q $Q.out
-                               rm -rf rmq-tools tmp/*"""),
+                               rm -rf rmq-tools .local tmp/*"""),
     "expect": Scenario(f"{EXPECT} --judge 'grep -q m' --junit junit -- sh -c 'cp in out; send -e amq.topic -r $Q m'"),
     "expect-none": Scenario(f"{EXPECT} -W 2 --none --judge 'grep -q m' -- sh -c 'cp in out; send -e amq.topic -r $Q m'",
                             done=(1,), signals=""),
