@@ -13,6 +13,14 @@ setup() {
 
 once() { send -q "$q" -l -f "$log" --follow=once --checkpoint state "$@"; }
 quietly_once() { once "$@" 2>said && diff /dev/null said; }
+
+# A run that knows of missed lines, and sends the others. $output has its warnings.
+once_with_loss() {
+	run -1 once "$@"
+	[[ $output == *$'\n'"send: cannot send all of '$log': some lines were missed, and the others were sent"* ]]
+	output=${output%$'\n''send: cannot send all of '*}
+}
+
 start() { spawn sender send -q "$q" -l -f "$log" --follow --checkpoint state "$@"; }
 lines_of() { [ $# -eq 0 ] || printf '%s\n' "$@"; }
 queue_has() { diff <(lines_of "$@") <(receive -q "$q" --until-empty); }

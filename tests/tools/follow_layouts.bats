@@ -294,7 +294,7 @@ burst_between_runs() { # LOGGER [PROCESSOR]
 		echo "$n" >>app.log
 		rotate create compress "compresscmd $(command -v lz4)" 'compressext .gz'
 	done
-	run -0 once
+	once_with_loss
 	[[ $output == *"cannot read 'app.log.1.gz': not in gzip format, or damaged; its lines are not sent"* ]]
 	[[ $output == *"any lines after byte 2 cannot be recovered"* ]]
 	quietly_once
@@ -304,7 +304,7 @@ burst_between_runs() { # LOGGER [PROCESSOR]
 	with_svlogd 100 lz4 </dev/null
 	once
 	seq 2000 | with_svlogd 100 lz4
-	run -0 once
+	once_with_loss
 	[[ $output == *"cannot read 'main/@"*".s': not in gzip format"* ]]
 	receive -q "$q" --until-empty | cmp - main/current
 }
@@ -314,7 +314,7 @@ burst_between_runs() { # LOGGER [PROCESSOR]
 	once
 	seq 20000 | gzip >app.log.1.gz
 	printf xxxx | dd of=app.log.1.gz bs=1 seek=20000 conv=notrunc status=none
-	run -0 once
+	once_with_loss
 	[ "$output" = "send: warning: 'app.log.1.gz' is damaged; its lines after byte 0 cannot be recovered" ]
 	quietly_once
 	queue_has
@@ -462,7 +462,7 @@ make_daily_logs() { # FIRST LAST
 	kill "$sender_pid"
 	await_end "$sender_pid"
 	[ "$(grep -c 'cannot be recovered' sender.err)" -eq 1 ]
-	once
+	once_with_loss
 	# shellcheck disable=SC2046
 	queue_has 0 1 $(seq 3 40) $(seq 42 60)
 }
@@ -545,8 +545,9 @@ has_text() { # FIRST LAST
 	# The end of the first pass fills the last block.
 	overwrite 16384 1
 	once
+	# The bytes after that pass's last newline were seen and not sent, unless the seed puts a newline at the end.
 	overwrite 16384 2
-	once
+	once || [ $? -eq 1 ]
 	echo 'line 1501' >>app.log
 	quietly_once
 	has_text 1499 1501

@@ -3,8 +3,8 @@
  * snapshot - converts the read positions in a followed log to and from the JSON of a checkpoint file
  *
  * Version 2 lists the log's generations.  Its keys "path", "targets" and "live_birth_ns" are optional, since 0.3.0
- * neither writes nor reads them.  Other keys are ignored, such as "shredded" of 0.9.0.  Version 1, which a sender
- * without --follow writes, is read as the position in the active file.
+ * neither writes nor reads them, and so is "reported_ns", which came with 0.24.0.  Other keys are ignored, such as
+ * "shredded" of 0.9.0.  Version 1, which a sender without --follow writes, is read as the position in the active file.
  */
 #ifndef SNAPSHOT_H
 #define SNAPSHOT_H

@@ -27,6 +27,10 @@ static const struct row {
 	{ 74,  CAUSE_CHECKPOINT, { { &skip }, FAILED(1, 0, 0), .checkpoint_failed = true } },
 	{ 74,  CAUSE_STDOUT,     { { &plain }, .stdout_failed = true, .report_failed = true } },
 	{ 73,  CAUSE_REPORT,     { { &plain }, .report_failed = true } },
+	{ 1,   CAUSE_MISSED,     { { &plain }, .missed = true } },
+	{ 73,  CAUSE_REPORT,     { { &plain }, .missed = true, .report_failed = true } },
+	{ 67,  CAUSE_RETURNED,   { { &plain }, FAILED(0, 1, 0), .missed = true } },
+	{ 143, CAUSE_NONE,       { { &plain, TERM }, .missed = true } },
 
 	{ 67,  CAUSE_RETURNED,   { { &plain }, FAILED(0, 1, 1) } },
 	{ 67,  CAUSE_SKIPPED,    { { &skip }, FAILED(0, 1, 1) } },
