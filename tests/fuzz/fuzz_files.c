@@ -135,11 +135,13 @@ check_checkpoint(const uint8_t *data, size_t size)
 	FUZZ_CHECK(input_open(&in, input_file));
 	if (setjmp(failed) == 0) {
 		checkpoint_open(&checkpoint, CHECKPOINT_SENDER, checkpoint_file, &in);
+		checkpoint_set_destination(&checkpoint, "/", "", "hello", false);
 		FUZZ_CHECK(checkpoint.offset <= (uint64_t)st.st_size);
 	} else {
 		FUZZ_CHECK(failure == EX_USAGE || failure == EX_CANTCREAT || failure == EX_IOERR ||
 		    failure == EX_CONFIG);
 	}
+	checkpoint_close(&checkpoint);
 	input_close(&in);
 	close_from(first_free);
 }

@@ -10,16 +10,18 @@
 static char *
 rewrite(const char *text)
 {
-	json_t *json = json_loads(text, 0, NULL);
+	json_t *json = json_loads(text, 0, NULL), *saved = NULL;
 	struct rmq_error why = { 0 };
 	struct tracker tracker;
-	char *written = NULL;
+	char *written;
 
 	tracker_init(&tracker, "app.log");
 	if (json != NULL && snapshot_read(&tracker, json, 0, &why))
-		written = snapshot_write(&tracker);
+		saved = snapshot_write(&tracker);
+	written = json_dumps(saved, 0);
 	FUZZ_CHECK(json == NULL || written != NULL || why.text[0] != '\0');
 	tracker_free(&tracker);
+	json_decref(saved);
 	json_decref(json);
 	return written;
 }

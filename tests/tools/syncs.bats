@@ -158,7 +158,7 @@ saved() { # FILE
 		run -0 traced send -q "$q" -l -f lines --checkpoint "state$follow" $follow
 		[ -z "$(events)" ]
 		echo b >>lines
-		run -69 send "${offline[@]}" -q "$q" -l -f lines --checkpoint "state$follow" $follow
+		run -69 send "${offline[@]}" --vhost "${VHOST:-/}" -q "$q" -l -f lines --checkpoint "state$follow" $follow
 	done
 }
 

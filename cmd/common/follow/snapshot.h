@@ -15,7 +15,7 @@ struct json_t;		/* declared here so that this header does not need jansson.h */
 
 /* Loads a checkpoint that was written at saved_ns into an empty tracker.  If it is invalid, sets `why' and fails. */
 bool	 snapshot_read(struct tracker *t, struct json_t *json, int64_t saved_ns, struct rmq_error *why);
-/* Returns the checkpoint's JSON text, which the caller frees; NULL if memory runs out. */
-char	*snapshot_write(const struct tracker *t);
+/* Returns the checkpoint's JSON, which the caller releases; NULL if memory runs out. */
+struct json_t *snapshot_write(const struct tracker *t);
 
 #endif
