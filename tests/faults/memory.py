@@ -18,6 +18,7 @@ NOT_REACHED = 99
 SECS = 20
 # what is said beside the reason
 OTHER = rb'confirmed=|read from .* but not sent|warning: |no job succeeded|no message arrived|succeeded, 0 failed'
+OTHER += rb'|saved the undelivered input'
 
 parser = argparse.ArgumentParser()
 parser.add_argument('library')
