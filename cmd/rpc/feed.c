@@ -172,23 +172,12 @@ reject_rest_of_file(struct rpc_run *run)
 	return piece.len > 0 || !in->at_end;
 }
 
-/* A pipe that is empty and has no writer left has nothing more, even if its end has not been read. */
-static bool
-has_unread_input(const struct input *in)
-{
-	struct pollfd rest = { .fd = in->fd, .events = POLLIN };
-
-	if (in->at_end)
-		return false;
-	return poll(&rest, 1, 0) != 1 || rest.revents != POLLHUP;
-}
-
 static bool
 reject_read_lines(struct rpc_run *run)
 {
 	struct input *in = run->in;
 	uint64_t sent = in->records;
-	bool had_ended = in->at_end, unread;
+	bool unread;
 	enum input_status status;
 	struct rmq_bytes line;
 	size_t partial;
@@ -196,10 +185,7 @@ reject_read_lines(struct rpc_run *run)
 	in->max_message = SIZE_MAX;
 	for (;;) {
 		if (run->rejects.name != NULL)
-			input_complete_record(in);
-		/* A signal may have ended the writer too, so the end of the input then completes no line. */
-		if (run->signal != 0 && !had_ended)
-			in->at_end = false;
+			input_complete_record(in, run->signal != 0);
 		if ((status = input_next(in, &line)) != INPUT_RECORD)
 			break;
 		rejects_write_piece(&run->rejects, line, true);
@@ -207,7 +193,7 @@ reject_read_lines(struct rpc_run *run)
 	if ((partial = input_take(in, 0).len) > 0 && status != INPUT_INVALID)
 		tool_warn("an incomplete record of %zu byte%s was read from %s but not sent", partial, plural(partial),
 		    in->name);
-	unread = has_unread_input(in);
+	unread = input_has_unread(in);
 	if (unread && run->rejects.name != NULL)
 		tool_warn("input remains unread in %s, and is not in '%s'", in->name, run->rejects.name);
 	return unread || partial > 0 || in->records > sent;

@@ -3,6 +3,7 @@
 
 import json
 import os
+import pathlib
 import re
 import socket
 import subprocess
@@ -179,6 +180,9 @@ class Pipe(Single):
                 for words in (r"records? \w+ read from standard input but not sent", "unconfirmed may have arrived")]
         if said != [report["unsent"] + report["in_doubt"], report["in_doubt"]]:
             yield f"standard error disagrees with the report {report}"
+        backups = re.findall(r"saved the undelivered input in '(.*?)'", self.text("stderr"))
+        saved = messages_in("".join(pathlib.Path(name).read_text() for name in backups))
+        yield from self.conserved(lambda: self.queued("Q") + unread + saved, status == IN_DOUBT)
 
     def close(self):
         self.reader.close()

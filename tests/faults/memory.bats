@@ -40,6 +40,20 @@ refuse() { # OPTION... -- COMMAND
 	[ "$(depth lines)" -ge $((2 * unharmed)) ]
 }
 
+@test "each line that a sender has read is in the queue or in a backup" {
+	local n status
+	for n in $(seq 300); do
+		status=0
+		printf '%s\n' "$n.a" "$n.b" |
+			XDG_STATE_HOME=$PWD LD_PRELOAD=$REFUSE FAIL_AT=$n send -q saved -l 2>said || status=$?
+		[ "$status" -ne 99 ] || break
+		if grep -q 'cannot send line' said; then printf '%s\n' "$n.a" "$n.b" >>taken; fi
+	done
+	[ -s taken ]
+	{ receive -q saved --until-empty && cat rmq-tools/*; } >found
+	run -1 grep -vxFf found taken
+}
+
 @test "send -J" {
 	refuse -i '{"payload":"x","properties":{"headers":{"a":{"$int8":1},"t":{"$table":[["a",1]]}}}}' -- send -q json -J
 	[ "$(depth json)" -ge "$unharmed" ]

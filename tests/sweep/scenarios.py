@@ -55,6 +55,7 @@ OFFLINE = "send -u $DOWN --connect-timeout 1ms -q $Q --spool spool"
 FLUSH = "spool flush $LIMITS spool"
 APPEND_REST = "printf '%s\\n' m2 m3 m4 >>in"
 SEND_REST = "tail -n 3 in | send $LIMITS -q $Q -l"
+SEND_BACKUPS = 'for f in rmq-tools/*; do if [ -e "$f" ]; then send $LIMITS -q $Q -l <"$f"; rm "$f"; fi; done'
 SPOOL_UNROUTABLE = f"for m in $(cat in); do {OFFLINE.replace('$Q', '$Q.late')} --declare=none $m; done"
 RETRY = f"queue declare $LIMITS $Q.late; spool retry spool; {FLUSH}; spool status spool"
 RECEIVE = "receive $LIMITS -q $Q"
@@ -77,6 +78,8 @@ SCENARIOS = {
                        done=(0, 65), ordered=False, twice=True, quick=True),
     "reject-pipe": Scenario("send $LIMITS -q $Q -l --window 1 --reject-file rejected", "$Q rejected", ordered=False,
                             stop_repeats=1, signals="TERM INT", errors=False),
+    "backup-pipe": Scenario("env XDG_STATE_HOME=$PWD send $LIMITS -q $Q -l --window 1", "$Q", ordered=False,
+                            after=SEND_BACKUPS, stop_repeats=1, signals="TERM INT", errors=False),
     "follow": Scenario(FOLLOW, "$Q", before=ROTATE, after=AGAIN, resumes=True, twice=True, quick=True),
     "follow-grown": Scenario(FOLLOW, "$Q", before=f"echo m1 >log; {FOLLOW}; tail -n 3 in >>log", after=AGAIN,
                              resumes=True, quick=True),

@@ -28,7 +28,8 @@ break_disk() { # CALL ERRNO [NTH]
 
 # For each kind of file, the exit status if the first, second, ... call fails with EIO; "-" means that there is no such
 # call. A cell is a regular expression, because a slow run saves its checkpoint more often. A status of 0 comes with a
-# warning, as does the 1 of batch and set_aside and the 75 of rescue, which these runs have on a healthy disk too.
+# warning, as does the 1 of batch and set_aside and the statuses of unsent and rescue, which these runs have on a
+# healthy disk too.
 table='
 kind        sync          dirsync       rename        close
 stdout      74            -             -             74
@@ -49,6 +50,7 @@ junit       73,73         0,0           73,73         73,73
 once        73,74         0             73            73,74
 joblog      -             -             -             0
 rescue      75,75         75,75,75      -             75,75
+unsent      67            67,67         -             67
 '
 
 # Each KIND_run handles the message "m" on the failing disk, and KIND_check then finds it.
@@ -124,6 +126,12 @@ retry_check() { set_aside_check; }
 discarded_run() { send -q "$q" m && XDG_STATE_HOME=$PWD "${disk[@]}" move --discard "$q"; }
 discarded_check() { is_queued_or_in rmq-tools/discarded-*; }
 
+unsent_run() { echo m | XDG_STATE_HOME=$PWD "${disk[@]}" send -r "$q.missing" -l; }
+unsent_check() {
+	grep -qx m rmq-tools/unsent-*
+	[[ $output != *'cannot save the'* || $output == *"' may be damaged, so check it before you send it"* ]]
+}
+
 rescue_run() { XDG_STATE_HOME=$PWD "${disk[@]}" receive -u "$guest_url" -q "$worn" --peek -c 1 --delivery-limit 0; }
 rescue_check() {
 	await_depth 60 1 "$worn"
@@ -181,7 +189,7 @@ play() { # KIND...
 
 # bats test_tags=slow
 @test "each failure of a message that is set aside" {
-	play rejects set_aside retry
+	play rejects unsent set_aside retry
 }
 
 # bats test_tags=slow

@@ -113,7 +113,7 @@ piped() { # COMMAND...
 	run -65 piped send -q "$q" -l --max-message 3 --reject-file rejects
 	[ "${lines[1]}" = "send: 4 records were read from standard input but not sent; saved in 'rejects'" ]
 	[ "$(cat rejects)" = $'long\n\n4\n5' ]
-	run -65 piped send -q "$q" -l --max-message 3
+	AMQP_WORKER_BROKER=any run -65 piped send -q "$q" -l --max-message 3
 	[[ ${lines[1]} == "send: 3 records "*"; use --reject-file to keep such records; dropped 1 byte of an incomplete record" ]]
 	run -65 piped send -q "$q" -l --max-message 3 --reject-file /dev/full
 	[ "${lines[1]}" = "send: cannot write reject file '/dev/full': No space left on device" ]

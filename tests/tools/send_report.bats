@@ -28,7 +28,7 @@ pipe_is_read() { ! read -r -t 0 -u 7; }
 	{ seq 5; echo too-long; seq 994; } >input
 	run -65 send -q "$q" -l --max-message 3 --report report < <(cat input)
 	[[ ${lines[1]} == 'send: 995 records were read from standard input but not sent'* ]]
-	[[ ${lines[2]} == *' refused=1 in-doubt=0 unsent=994 '* ]]
+	[[ ${lines[-1]} == *' refused=1 in-doubt=0 unsent=994 '* ]]
 	[ "$(reported confirmed refused unsent)" = '5 1 994' ]
 }
 

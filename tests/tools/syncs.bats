@@ -50,7 +50,7 @@ events() {
 		s/^(rename|link)[at2]*\(.*"([^"]*)".*/name \2/p
 		s/^(mkdir|unlink)[at]*\("([^"]*)".*/\1 \2/p' ../trace |
 		sed "s| $PWD\$| .|; s| $PWD/| |; s| \./| |; s|/\./|/|; s|//|/|" |
-		sed -E 's|([ /])\.[^/]+$|\1DRAFT|; s/[0-9]{8}T[0-9]{6}\.[0-9a-fZ-]+|rescued-.*/ID/' |
+		sed -E 's|([ /])\.[^/]+$|\1DRAFT|; s/[0-9]{8}T[0-9]{6}\.[0-9a-fZ-]+|(rescued|unsent)-.*/ID/' |
 		grep -E '^(ack|nack|publish|(sync|write|name|mkdir|unlink) [^/].*)$' | grep -v '^unlink .*DRAFT' | uniq
 }
 
@@ -227,6 +227,12 @@ saved() { # FILE
 	delete_guest rmq-test-syncs
 	local save='sync state/rmq-tools, write state/rmq-tools/ID, sync state/rmq-tools/ID'
 	did "mkdir state, sync ., mkdir state/rmq-tools, sync state, $save" "publish, $save, nack, unlink state/rmq-tools/ID"
+}
+
+@test "a sender's backup and its directories are synced" {
+	XDG_STATE_HOME=$PWD/state run -67 traced send -r "$q" -l < <(echo a)
+	did 'publish, mkdir state, sync ., mkdir state/rmq-tools, sync state, sync state/rmq-tools' \
+		'write state/rmq-tools/ID, sync state/rmq-tools/ID'
 }
 
 @test "worker --once syncs a new file, and each id before the ack" {

@@ -44,12 +44,27 @@ input_discard(const struct input *in, size_t size)
 }
 
 void
-input_complete_record(struct input *in)
+input_complete_record(struct input *in, bool after_signal)
 {
 	for (size_t i = 0; i < INPUT_READ_SIZE; i++) {
 		if (input_peek(in, NULL) != INPUT_MORE || in->taken + in->multiline.len == in->buffer.len ||
 		    !input_is_readable(in))
 			return;
 		input_read_from(in, in->fd, 1);
+		if (in->at_end && after_signal) {
+			in->at_end = false;
+			return;
+		}
 	}
+}
+
+/* A pipe that is empty and has no writer left has nothing more, even if its end has not been read. */
+bool
+input_has_unread(const struct input *in)
+{
+	struct pollfd rest = { .fd = in->fd, .events = POLLIN };
+
+	if (in->at_end)
+		return false;
+	return poll(&rest, 1, 0) != 1 || rest.revents != POLLHUP;
 }

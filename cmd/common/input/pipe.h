@@ -14,8 +14,10 @@ size_t	input_preview(struct input *in);
 void	input_discard(const struct input *in, size_t size);
 /*
  * Reads the rest of a partly buffered record, if that is short and needs no waiting, and nothing after it.  With
- * --multiline it completes only the line, because finding the record's end would take a line of the next one.
+ * --multiline it completes only the line, because finding the record's end would take a line of the next one.  After a
+ * signal, which may have ended the writer too, the end of the input completes no record.
  */
-void	input_complete_record(struct input *in);
+void	input_complete_record(struct input *in, bool after_signal);
+bool	input_has_unread(const struct input *in);	/* whether the pipe has more, or a writer that may add more */
 
 #endif

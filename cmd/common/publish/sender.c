@@ -51,13 +51,14 @@ sender_chats(const struct sender *s)
 
 /*
  * The session always gets one record, even while the broker takes none, because only that starts its time limit.
- * One unsettled record keeps all later ones in memory for the reject file, so that amount is limited too.
+ * One unsettled record keeps all later ones in memory for the reject file or backup, so that amount is limited too.
  */
 bool
 sender_has_room(const struct sender *s)
 {
+	const struct kept *copies = &s->rejects.kept;
 	uint64_t kept = s->in.records - s->ledger.settled;
-	bool keeps_much = kept >= MAX_KEPT || memory_is_full(MEMORY_REJECTS, s->rejects.input.len) ||
+	bool keeps_much = kept >= MAX_KEPT || memory_is_full(MEMORY_REJECTS, (size_t)(copies->end - copies->start)) ||
 	    memory_is_full(MEMORY_LEDGER, (size_t)kept * sizeof *s->ledger.records.ring);
 
 	return (rmq_can_publish(s->mq) && !keeps_much) || rmq_counts(s->mq).unsettled == 0;

@@ -32,7 +32,7 @@ facts_of(int set)
 		    .route = set & EMITTER ? ROUTE_WARN : ROUTE_YES },
 		.strict_route = ROUTE_YES, .one_shot = !lines, .delayed = set & DELAY, .exclusive = set & EXCLUSIVE,
 		.delivery_limit = set & LIMITED, .piped_records = set & PIPE, .observed = set & OBSERVED,
-		.own_keys = set & OWN_KEYS,
+		.own_keys = set & OWN_KEYS, .has_reject_file = set & REJECTS,
 	};
 }
 
