@@ -37,11 +37,17 @@ int64_t	browser_run(struct browser *browser, struct result *result);
  * alarm.  Stores further sessions to poll in `sessions'.  Returns a deadline, or -1.
  */
 int64_t	browser_prepare(struct browser *browser, struct result *result, struct rmq *sessions[static 2]);
+
+struct browser_end {
+	int	 signal;		/* that arrived meanwhile, or 0 */
+	bool	 closed;		/* the session is closed; otherwise the caller must close it */
+	bool	 may_have_dropped;	/* a line has said so, and has named any backup */
+};
+
 /*
- * Requeues all messages and frees the browser; close the session afterwards.  Records a failure in `result' if the
- * queue may drop a message.  Returns a signal that arrived meanwhile, or 0.  Only a second signal cuts the wait short;
- * `signalled' says that the first has already arrived.
+ * Requeues all messages and frees the browser.  Records a failure in `result' if the queue may drop a message.  Only a
+ * second signal cuts the wait short; `signalled' says that the first has already arrived.
  */
-int	browser_close(struct browser *browser, struct result *result, bool signalled);
+struct browser_end browser_close(struct browser *browser, struct result *result, bool signalled);
 
 #endif

@@ -21,6 +21,7 @@ struct watch {
 	struct command	 command;
 	struct hooks	*judge;		/* NULL: none */
 	struct browser	*browser;	/* NULL: an exchange is watched */
+	struct browser_end left;	/* once the browser is closed */
 	enum routing	 routing;	/* of the watched exchange */
 	struct drain	 drain;
 	struct result	 result;	/* a reason in it ends the test */

@@ -26,7 +26,7 @@ add_peeked() { # N TIMES [DECLARE-OPTION...]
 	seq "$1" | send -l -q "$q"
 	for _ in $(seq "$2"); do
 		await_depth 60 "$1" "$q"
-		receive --peek -q "$q" >/dev/null
+		receive --peek --until-empty -q "$q" >/dev/null
 	done
 	await_depth 60 "$1" "$q"
 }
@@ -39,7 +39,7 @@ add_peeked() { # N TIMES [DECLARE-OPTION...]
 		add_peeked 100 3 --delivery-limit 3
 		[ -z "$(backups)" ]
 		run -75 $command "$q"
-		[[ $output == *"queue '$q' has only 0 of 100 messages left: each scan counts against its delivery limit; state that limit with --delivery-limit"* ]]
+		[[ $output == *"queue '$q' has only 0 of 100 messages left: unless the others have expired or were consumed, its delivery limit has dropped them, as each scan counts against it; state that limit with --delivery-limit"* ]]
 		restore "$output"
 		receive -q "$q" --until-empty | cmp - <(seq 100)
 		rm -r rmq-tools
@@ -100,4 +100,56 @@ add_peeked() { # N TIMES [DECLARE-OPTION...]
 		run -0 receive --peek -c 50 -q "$q"
 	done
 	[ -z "$(backups)" ]
+}
+
+@test "a loss is noticed beside a busy worker, and although a message has arrived meanwhile" {
+	queue declare --queue-type quorum --delivery-limit 3 "$q"
+	send -q "$q" job
+	spawn busy worker -q "$q" -p 1 -- sh -c 'touch working; until [ -e go ]; do sleep 0.05; done'
+	await 60 test -e working
+	add_peeked 1000 3 --delivery-limit 3
+	run -75 receive --peek --until-empty -q "$q"
+	[[ $output == *'saved a backup of 1000 messages'* ]]
+	q=$q.arrival
+	add_peeked 100 3 --delivery-limit 3
+	run -75 move "$q" -e amq.direct --judge "sh -c 'grep -qx 50 && send -u $AMQP_URL -q $q new; exit 1'"
+	[[ $output == *'saved a backup of 100 messages'* ]]
+}
+
+@test "messages that a worker takes after a scan are not reported as lost" {
+	add_peeked 50 1 --delivery-limit 100
+	spawn scan move "$q" -e amq.direct --judge "sh -c 'grep -qx 50 && touch judging && until [ -e go ]; do sleep 0.05; done; exit 1'"
+	await 60 test -e judging
+	spawn idle worker -q "$q" -p 1 --notify-fd 9 -- sleep 0.2 9>ready
+	await 60 test -s ready
+	touch go
+	expect_status 0 scan
+	[ -z "$(backups)" ]
+}
+
+# bats test_tags=slow
+@test "scans of a long queue, which takes a while to get its messages back, report no loss and keep the order" {
+	queue declare --queue-type quorum "$q"
+	seq -f %0200g 70000 | send -l -q "$q"
+	receive --peek -c 500 -q "$q" >/dev/null
+	for _ in 1 2; do
+		await_depth 120 70000 "$q"
+		receive --peek --until-done -q "$q" >seen
+	done
+	[ -z "$(backups)" ]
+	cmp seen <(seq -f %0200g 70000)
+}
+
+@test "a scan that cannot count its queue again keeps its backup" {
+	add_peeked 10 1 --delivery-limit 100
+	need_control ctl vhosts
+	add_guest "rmq-test-$VHOST" '.*' '.*' '.*'
+	spawn scan expect -u "$guest_url" -q "$q" -W 600 -- touch watching
+	await 60 test -e watching
+	"$broker" ctl change_password "rmq-test-$VHOST" other
+	kill -TERM "$scan_pid"
+	expect_status 75 scan
+	delete_guest "rmq-test-$VHOST"
+	grep 'cannot tell whether the scan has lost messages: cannot log in' scan.err
+	[ "$(backups | wc -l)" -eq 1 ]
 }

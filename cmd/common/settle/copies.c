@@ -23,6 +23,7 @@ struct copies {
 	struct held_list originals[STATES];
 	struct rescue	 rescue;	/* the messages that went back without a copy */
 	struct copies_errors errors;
+	uint64_t	 failed_for;	/* a bit for each consumer */
 	int64_t		 retry_at;	/* when to publish nacked copies again; -1: at once */
 	int64_t		 give_up_at;	/* when a shutdown stops waiting for confirms */
 	bool		 by_exchange, shutdown;
@@ -98,6 +99,12 @@ copies_shutdown(struct copies *c)
 	c->shutdown = true;
 }
 
+bool
+copies_failed_for(const struct copies *c, unsigned consumer)
+{
+	return (c->failed_for & notices_bit_of(consumer)) != 0;
+}
+
 static void
 give_up(struct copies *c, struct held_message *m, const char *why)
 {
@@ -119,6 +126,7 @@ give_up(struct copies *c, struct held_message *m, const char *why)
 	if (wear_may_be_last(c->mq, &m->delivery))
 		rescue_add(&c->rescue, c->mq, &m->delivery, m->queue);
 	c->errors.not_copied = true;
+	c->failed_for |= notices_bit_of(m->delivery.consumer);
 }
 
 static void

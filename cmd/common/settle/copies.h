@@ -33,6 +33,7 @@ bool	copies_idle(const struct copies *c);	/* true if no copy is pending, and no 
 bool	copies_refused(const struct copies *c);	/* true while a full queue refuses some */
 struct rmq *copies_session(const struct copies *c);	/* the one that publishes, for loop_wait(); may be NULL */
 struct copies_errors copies_errors(const struct copies *c);
+bool	copies_failed_for(const struct copies *c, unsigned consumer);	/* `not_copied', for one of the first 64 */
 
 /* The others are for settle/unsettled.c.  `mq' is the session of the originals.  Exits if there is no memory. */
 struct copies *copies_new(const struct rmq_config *config, struct rmq *mq, struct notices *notices);

@@ -21,8 +21,8 @@ is_dead_job(const struct rmq_delivery *d, const char *queue)
 	return retry_name_is_dead(rmq_bytes(queue), NULL) && rmq_has_header(d->properties, "x-dead-reason");
 }
 
-static uint64_t
-bit_of(unsigned consumer)
+uint64_t
+notices_bit_of(unsigned consumer)
 {
 	return consumer < 64 ? UINT64_C(1) << consumer : 0;
 }
@@ -30,19 +30,19 @@ bit_of(unsigned consumer)
 void
 notices_exempt(struct notices *n, unsigned consumer)
 {
-	n->exempt |= bit_of(consumer);
+	n->exempt |= notices_bit_of(consumer);
 }
 
 bool
 notices_is_exempt(const struct notices *n, const struct rmq_delivery *d, const char *queue)
 {
-	return (n->exempt & bit_of(d->consumer)) != 0 || (!wear_limit_stated() && is_dead_job(d, queue));
+	return (n->exempt & notices_bit_of(d->consumer)) != 0 || (!wear_limit_stated() && is_dead_job(d, queue));
 }
 
 void
 notices_delivered(struct notices *n, const struct rmq_delivery *d, const char *queue)
 {
-	uint64_t bit = bit_of(d->consumer);
+	uint64_t bit = notices_bit_of(d->consumer);
 	enum rmq_queue_type type;
 	bool expects_count;
 

@@ -16,6 +16,7 @@ struct notices {
 	char		 first_message[600], first_cause[600];	/* of those: its label and queue, and why it failed */
 };
 
+uint64_t notices_bit_of(unsigned consumer);	/* in a set of consumers, which has only the first 64 */
 void	notices_exempt(struct notices *n, unsigned consumer);	/* suppresses the warnings about its queue's limit */
 bool	notices_is_exempt(const struct notices *n, const struct rmq_delivery *d, const char *queue);
 void	notices_delivered(struct notices *n, const struct rmq_delivery *d, const char *queue);

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "connect/connect.h"
 #include "loop/loop.h"
 #include "settle/recount.h"
 #include "settle/rescue.h"
@@ -12,6 +13,8 @@
 #include "tool/memory.h"
 #include "tool/plural.h"
 #include "tool/tool.h"
+
+enum { MAX_COUNTING_MS = 60000 };	/* for a queue that does not answer */
 
 /* What is at risk in one queue. */
 struct risk {
@@ -22,7 +25,7 @@ struct risk {
 	bool		 has_copies;	/* some of them are to be copied */
 	int64_t		 top_count;	/* the highest delivery count among the others */
 	uint64_t	 at_top;	/* how many have it; a delivery limit drops all of them or none */
-	bool		 interrupted;	/* a lost connection has requeued those, and none has come back yet */
+	bool		 interrupted;	/* the connection was lost, so no count can tell their fate */
 };
 
 struct safeguard {
@@ -30,7 +33,12 @@ struct safeguard {
 	struct rmq	*mq;
 	const struct browse *browse;
 	struct unsettled *unsettled;
-	struct rescue	 lost;		/* the exhausted messages of lost connections */
+	struct rmq_config session;	/* of `counter' */
+	struct rmq	*counter;	/* counts the queues after the scan's session is closed; or NULL */
+	bool		 counter_is_ready;
+	int64_t		 give_up_at;	/* on those counts */
+	struct rescue	*lost;		/* the exhausted messages of lost connections, by the consumer's number */
+	size_t		 nlost;
 	size_t		 largest;	/* body that was written ahead */
 	bool		 saw_exhausted;
 	bool		 is_counting;	/* safeguard_count_before() has begun on this connection */
@@ -38,16 +46,17 @@ struct safeguard {
 };
 
 struct safeguard *
-safeguard_new(const struct browse_config *config, struct rmq *mq, const struct browse *browse,
-    struct unsettled *unsettled)
+safeguard_new(const struct browse_config *config, struct rmq *mq, const struct rmq_config *session,
+    const struct browse *browse, struct unsettled *unsettled)
 {
 	struct safeguard *g = calloc(1, sizeof *g + config->nqueues * sizeof *g->risks);
 
 	if (g == NULL)
 		tool_fail(EX_OSERR, "cannot keep a message: out of memory");
-	*g = (struct safeguard){ config, mq, browse, unsettled };
+	*g = (struct safeguard){ config, mq, browse, unsettled, *session };
+	g->session.keep_trying = false;
 	for (unsigned i = 0; i < config->nqueues; i++)
-		g->risks[i].recount = (struct recount){ mq, config->queues[i], i };
+		g->risks[i].recount = (struct recount){ config->queues[i], i };
 	return g;
 }
 
@@ -66,11 +75,11 @@ safeguard_delivered(struct safeguard *g, const struct rmq_delivery *d, const cha
 	struct risk *r = d->consumer < g->config->nqueues ? &g->risks[d->consumer] : NULL;
 
 	g->saw_exhausted |= m != NULL && m->exhausted;
-	if (r != NULL && r->interrupted && wear_count(g->mq, d) > r->top_count)
+	if (r != NULL && r->interrupted && !r->has_copies && wear_count(g->mq, d) > r->top_count)
 		dismiss(r);
-	if (rescue_is_needless(&g->lost, g->mq, d, queue)) {
+	if (d->consumer < g->nlost && rescue_is_needless(&g->lost[d->consumer], g->mq, d)) {
 		tool_warn("queue '%s' has kept the messages of the lost connection, so their backup is deleted", queue);
-		rescue_remove(&g->lost);
+		rescue_remove(&g->lost[d->consumer]);
 	}
 }
 
@@ -79,7 +88,8 @@ write_ahead(struct safeguard *g, const struct rmq_delivery *d)
 {
 	struct risk *r = &g->risks[d->consumer];
 
-	r->messages++;
+	if (r->messages++ == 0)
+		r->recount.held_at = rmq_now();
 	g->largest = MAX(g->largest, d->body.len);
 	if (!r->ahead.failed)
 		rescue_add(&r->ahead, g->mq, d, r->recount.queue);
@@ -141,9 +151,19 @@ bool
 safeguard_event(struct safeguard *g, const struct rmq_event *e)
 {
 	for (unsigned i = 0; g->is_counting && i < g->config->nqueues; i++)
-		if (recount_event(&g->risks[i].recount, e, browse_progress(g->browse, i).length))
+		if (recount_event_before(&g->risks[i].recount, g->mq, e, browse_progress(g->browse, i).length))
 			return true;
 	return false;
+}
+
+static struct rescue *
+lost_of(struct safeguard *g, unsigned consumer)
+{
+	if (consumer >= g->nlost && (g->lost = reallocarray(g->lost, consumer + 1, sizeof *g->lost)) == NULL)
+		tool_fail(EX_OSERR, "cannot keep a message: out of memory");
+	while (g->nlost <= consumer)
+		g->lost[g->nlost++] = (struct rescue){ 0 };
+	return &g->lost[consumer];
 }
 
 static void
@@ -152,22 +172,25 @@ save_if_exhausted(struct held_message *m, void *safeguard)
 	struct safeguard *g = safeguard;
 
 	if (m->exhausted && !m->given_up)
-		rescue_add(&g->lost, g->mq, &m->delivery, m->queue);
+		rescue_add(lost_of(g, m->delivery.consumer), g->mq, &m->delivery, m->queue);
 }
 
+/* What was written ahead stays if no exact backup has replaced it, and a requeue or a copy may have dropped some. */
 void
 safeguard_lost(struct safeguard *g)
 {
 	unsettled_each(g->unsettled, save_if_exhausted, g);
-	if (rescue_commit(&g->lost))
-		rescue_advise(&g->lost, unsettled_notices(g->unsettled)->took);
-	for (size_t i = 0; i < g->config->nqueues; i++) {
-		struct risk *r = &g->risks[i];
+	for (unsigned i = 0; i < MAX(g->nlost, g->config->nqueues); i++) {
+		struct rescue *lost = lost_of(g, i);
+		struct risk *r = i < g->config->nqueues ? &g->risks[i] : NULL;
+		bool is_replaced = rescue_commit(lost);
 
-		if (r->result != RECOUNT_PENDING)
+		if (is_replaced)
+			rescue_advise(lost, unsettled_notices(g->unsettled)->took);
+		if (r == NULL || r->messages == 0 || r->result != RECOUNT_PENDING)
 			continue;
-		if (r->at_top > 0 || g->lost.failed)
-			r->interrupted = r->messages > 0;
+		if (!is_replaced && (r->at_top > 0 || lost->failed || g->is_counting))
+			r->interrupted = true;
 		else
 			dismiss(r);
 	}
@@ -209,10 +232,12 @@ safeguard_saw_exhausted(const struct safeguard *g)
 	return g->saw_exhausted;
 }
 
+/* Failed copies have a backup of their own, and explain what is missing. */
 static bool
-needs_count(const struct risk *r)
+needs_count(const struct safeguard *g, const struct risk *r)
 {
-	return r->messages > 0 && !r->interrupted && r->result == RECOUNT_PENDING;
+	return r->messages > 0 && !r->interrupted && r->result == RECOUNT_PENDING &&
+	    !copies_failed_for(unsettled_copies(g->unsettled), r->recount.consumer);
 }
 
 bool
@@ -225,27 +250,62 @@ safeguard_count_before(struct safeguard *g)
 	g->is_counting = true;
 	safeguard_sync(g);
 	for (size_t i = 0; i < g->config->nqueues; i++)
-		if (needs_count(&g->risks[i]) && !recount_before(&g->risks[i].recount))
+		if (needs_count(g, &g->risks[i]) && !recount_before(&g->risks[i].recount, g->mq))
 			done = false;
 	return done;
 }
 
 bool
-safeguard_count_after(struct safeguard *g)
+safeguard_needs_count(const struct safeguard *g)
 {
-	bool done = true;
+	for (size_t i = 0; i < g->config->nqueues; i++)
+		if (needs_count(g, &g->risks[i]))
+			return true;
+	return false;
+}
 
-	for (size_t i = 0; i < g->config->nqueues; i++) {
+static void
+take_counts(struct safeguard *g)
+{
+	struct rmq_event e;
+
+	while (rmq_next(g->counter, &e)) {
+		g->counter_is_ready |= e.type == RMQ_READY;
+		for (size_t i = 0; i < g->config->nqueues; i++)
+			recount_event_after(&g->risks[i].recount, g->counter, &e);
+	}
+	for (size_t i = 0; g->counter_is_ready && !rmq_failed(g->counter) && i < g->config->nqueues; i++) {
 		struct risk *r = &g->risks[i];
 
-		if (!needs_count(r))
-			continue;
-		r->result = recount_after(&r->recount, r->has_copies ? 1 : r->at_top);
+		if (needs_count(g, r))
+			r->result = recount_after(&r->recount, g->counter, r->has_copies ? 1 : r->at_top);
 		if (r->result == RECOUNT_NO_LOSS)
 			dismiss(r);
-		done = done && !needs_count(r);
 	}
-	return done;
+}
+
+bool
+safeguard_count_after(struct safeguard *g)
+{
+	if (g->counter == NULL) {
+		g->counter = connect_open(&g->session);
+		g->give_up_at = rmq_now() + MAX_COUNTING_MS;
+	}
+	take_counts(g);
+	if (!safeguard_needs_count(g))
+		loop_goodbye(g->counter);
+	else if (rmq_failed(g->counter) || rmq_now() >= g->give_up_at)
+		tool_warn("cannot tell whether the scan has lost messages: %s",
+		    rmq_failed(g->counter) ? rmq_error(g->counter)->text : "its queue does not answer");
+	else
+		return false;
+	return true;
+}
+
+struct rmq *
+safeguard_session(const struct safeguard *g)
+{
+	return g->counter;
 }
 
 int64_t
@@ -261,10 +321,10 @@ safeguard_counted_at(const struct safeguard *g)
 int64_t
 safeguard_deadline(const struct safeguard *g)
 {
-	int64_t deadline = -1;
+	int64_t deadline = g->give_up_at;
 
 	for (size_t i = 0; i < g->config->nqueues; i++)
-		if (needs_count(&g->risks[i]))
+		if (needs_count(g, &g->risks[i]))
 			deadline = loop_earlier(deadline, recount_deadline(&g->risks[i].recount));
 	return deadline;
 }
@@ -274,16 +334,15 @@ safeguard_deadline(const struct safeguard *g)
  * limit of 0, the copies would need copies.
  */
 bool
-safeguard_may_take_all(const struct safeguard *g)
+safeguard_may_take_all(const struct safeguard *g, unsigned consumer)
 {
-	uint64_t all = 0, unread = 0;
+	const struct risk *r = &g->risks[consumer];
+	const struct recount *c = &r->recount;
 
-	for (size_t i = 0; i < g->config->nqueues; i++) {
-		all += g->risks[i].recount.before;
-		unread += g->risks[i].recount.unread;
-	}
-	return g->saw_exhausted && wear_limit() > 0 && all > 0 && 2 * unread <= all && all <= UINT16_MAX &&
-	    !memory_is_full(MEMORY_BACKLOG, (size_t)MIN(all * g->largest, SIZE_MAX));
+	if (!g->saw_exhausted || wear_limit() <= 0 || !r->has_copies || 2 * c->unread > c->before)
+		return false;
+	return c->before <= UINT16_MAX &&
+	    !memory_is_full(MEMORY_BACKLOG, (size_t)MIN(c->before * g->largest, SIZE_MAX));
 }
 
 /* A limit in bytes drops the unread messages before any copy, so the backup may hold none of those that are missing. */
@@ -293,10 +352,11 @@ report_loss(struct risk *r)
 	const struct recount *c = &r->recount;
 	uint64_t missing = c->before - c->after;
 
-	tool_warn("queue '%s' has only %" PRIu64 " of %" PRIu64 " message%s left: %s%s", c->queue, c->after, c->before,
-	    plural(c->before), r->has_copies ?
-	    "a limit in bytes drops the oldest for the copies, which are larger; raise that limit first" :
-	    "each scan counts against its delivery limit; state that limit with --delivery-limit",
+	tool_warn("queue '%s' has only %" PRIu64 " of %" PRIu64 " message%s left: unless the others have expired or "
+	    "were consumed, %s%s", c->queue, c->after, c->before, plural(c->before), r->has_copies ?
+	    "a limit in bytes has dropped them for the copies, which are larger; raise that limit first" :
+	    "its delivery limit has dropped them, as each scan counts against it; state that limit with "
+	    "--delivery-limit",
 	    r->has_copies && r->messages < c->before ? "; messages that the scan did not copy are in no backup" : "");
 	if (!r->has_copies)
 		rescue_keep_highest(&r->ahead, missing);
@@ -315,30 +375,46 @@ report_length(const struct safeguard *g, unsigned queue)
 		    plural((uint64_t)length));
 }
 
+/* Returns true if a file stays, or could not be written. */
+static bool
+finish_lost(struct safeguard *g, bool took)
+{
+	bool in_doubt = false;
+
+	for (size_t i = 0; i < g->nlost; i++) {
+		struct rescue *lost = &g->lost[i];
+
+		in_doubt = in_doubt || lost->saved > 0 || lost->failed;
+		if (tool_has_terminal())	/* a pager's screen has hidden what was said at the time */
+			rescue_advise(lost, took);
+		rescue_close(lost);
+	}
+	free(g->lost);
+	return in_doubt;
+}
+
 bool
 safeguard_finish(struct safeguard *g)
 {
-	const struct copies_errors errors = copies_errors(unsettled_copies(g->unsettled));
+	const struct copies *copies = unsettled_copies(g->unsettled);
 	bool took = unsettled_notices(g->unsettled)->took;
-	bool in_doubt = errors.not_copied || g->lost.saved > 0 || g->lost.failed;
+	bool in_doubt = finish_lost(g, took) || copies_errors(copies).not_copied;
 
 	safeguard_sync(g);
-	if (tool_has_terminal())	/* a pager's screen has hidden what was said at a lost connection */
-		rescue_advise(&g->lost, took);
+	rmq_free(g->counter);
 	for (unsigned i = 0; i < g->config->nqueues; i++) {
 		struct risk *r = &g->risks[i];
 
-		if (errors.not_copied && !errors.not_saved && r->has_copies)
+		if (copies_failed_for(copies, i) && !copies_errors(copies).not_saved)
 			dismiss(r);
 		if (r->result == RECOUNT_LOSS)
 			report_loss(r);
-		else if (errors.not_copied || r->ahead.saved > 0)
+		else if (copies_failed_for(copies, i) || r->ahead.saved > 0)
 			report_length(g, i);
 		rescue_advise(&r->ahead, took);
 		in_doubt = in_doubt || r->messages > 0;
 		rescue_close(&r->ahead);
 	}
-	rescue_close(&g->lost);
 	free(g);
 	return in_doubt;
 }

@@ -21,8 +21,8 @@
 struct safeguard;
 
 /* The arguments must outlive the result.  Exits if there is no memory. */
-struct safeguard *safeguard_new(const struct browse_config *config, struct rmq *mq, const struct browse *browse,
-	    struct unsettled *unsettled);
+struct safeguard *safeguard_new(const struct browse_config *config, struct rmq *mq, const struct rmq_config *session,
+	    const struct browse *browse, struct unsettled *unsettled);
 
 void	safeguard_delivered(struct safeguard *g, const struct rmq_delivery *d, const char *queue);	/* once added */
 void	safeguard_hold(struct safeguard *g, uint64_t tag, const struct rmq_delivery *d);	/* see scan_hold() */
@@ -35,13 +35,15 @@ const char *safeguard_exhausted(const struct safeguard *g, uint64_t tag);
 const char *safeguard_any_exhausted(const struct safeguard *g);
 bool	safeguard_saw_exhausted(const struct safeguard *g);	/* true once any delivery was exhausted */
 
-/* Call the first before the messages go back and the second afterwards, each until it returns true. */
-bool	safeguard_count_before(struct safeguard *g);
+bool	safeguard_count_before(struct safeguard *g);	/* call before the messages go back, until it returns true */
+bool	safeguard_needs_count(const struct safeguard *g);
+/* If it does, call this once the scan's session is closed, until it returns true.  The next two are for those calls. */
 bool	safeguard_count_after(struct safeguard *g);
+struct rmq *safeguard_session(const struct safeguard *g);
+int64_t	safeguard_deadline(const struct safeguard *g);
 int64_t	safeguard_counted_at(const struct safeguard *g);	/* when it last asked for a count; 0: it has not */
-int64_t	safeguard_deadline(const struct safeguard *g);		/* when a count is next due; -1: none is */
 /* A full queue counts only its ready messages.  Returns whether the scan may take them all, to make room for copies. */
-bool	safeguard_may_take_all(const struct safeguard *g);
+bool	safeguard_may_take_all(const struct safeguard *g, unsigned consumer);
 
 /* Names the backups that stay, and frees the safeguard.  Returns true if messages may have been dropped. */
 bool	safeguard_finish(struct safeguard *g);

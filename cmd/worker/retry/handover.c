@@ -103,7 +103,7 @@ handover_run(struct handover *h, size_t prefetch, bool cancelled, bool consuming
 		h->needs_cancel = true;
 	if (cancelled && !consuming && !h->returned) {
 		h->returned = true;
-		unsettled_requeue_all(h->unsettled, REST_REQUEUED);
+		unsettled_requeue_all(h->unsettled);
 	}
 	return h->returned;
 }
