@@ -61,7 +61,7 @@ class Run:
 
     def __init__(self, log, how):
         self.confirmed_before = log.checkpointed()
-        self.killed = self.lost_broker = self.warned = False
+        self.killed = self.lost_broker = self.warned = self.missed = False
         self.errors = log.directory / f"errors-{len(log.runs)}"
         with self.errors.open("w") as errors:
             self.process = subprocess.Popen(
@@ -106,7 +106,10 @@ class Log:
     def catch_up(self):
         run = Run(self, "once")
         self.runs.append(run)
-        assert run.process.wait(PEACE) == 0, run.errors.read_text()
+        status = run.process.wait(PEACE)
+        errors = run.errors.read_text()
+        run.missed = status == 1 and "some lines were missed" in errors
+        assert status == 0 or (run.missed and self.mode in WITH_GAPS), errors
 
     def write_line(self, file):
         """In two parts, in the modes in which logrotate cannot separate them."""
@@ -175,6 +178,12 @@ class Log:
             first = self.runs.index(arrived[number - 1][0]) if number - 1 in arrived else 0
             assert any(run.warned for run in self.runs[first:]), f"{self.mode}: lost {sorted(lost)} in silence"
 
+    def check_missed(self, arrived):
+        """Status 1 needs a lost line, unless a killed run has sent lines that its checkpoint does not show."""
+        before, last = self.runs[-2:]
+        if last.missed and not (before.killed or before.lost_broker):
+            assert len(arrived) < self.written, f"{self.mode}: status 1, but every line arrived"
+
     def check(self):
         for run in self.runs:
             errors = run.errors.read_text()
@@ -185,6 +194,7 @@ class Log:
         expected, arrived = self.in_files(), self.arrived()
         assert expected
         self.check_gaps(expected - set(arrived), arrived)
+        self.check_missed(arrived)
         for number, runs in arrived.items():
             for first, second in zip(runs, runs[1:]):
                 explained = first.lost_broker or (first.killed and first is not second)
