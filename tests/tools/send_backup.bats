@@ -165,6 +165,13 @@ restores_same() { # OPTION...
 	[[ $output == *'repeat the command without its pipe'* ]]
 }
 
+@test "a terminal gets no command that has a placeholder or is cut" {
+	for options in "-u '$AMQP_URL'" "-H a=https://user@example" "-H a=$(printf %05000d 0)"; do
+		run on_terminal "seq 3 | send -r $q -l $options"
+		[[ $output == *'repeat the command without its pipe'* ]]
+	done
+}
+
 @test "the backup of a FIFO takes its place as the file" {
 	run -67 send -r "$q" -l -f <(seq 3)
 	[[ $output =~ "repeat the command with this in place of '/dev/fd/"[0-9]+"': "([^$'\n']*) ]]
