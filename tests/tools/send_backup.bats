@@ -63,6 +63,20 @@ restores_same() { # OPTION...
 	receive -q "$q" --until-empty | sort -n - received | cmp - input
 }
 
+@test "the advice says to repair or remove a bad record first" {
+	seq -f '{"payload":"%g"}' 10 | sed '4s/.*/oops/' >input
+	run -65 piped send -J -q "$q"
+	[[ $output =~ "; to send it, repair or remove its first record, and then repeat "[^\<]*'< '([^$'\n']*) ]]
+	sed -i 1d "${BASH_REMATCH[1]}"
+	send -J -q "$q" <"${BASH_REMATCH[1]}"
+	[ "$(receive -q "$q" --until-empty | xargs)" = '1 2 3 5 6 7 8 9 10' ]
+	run -65 piped send -J -r "$q.missing" -e '' --window 100
+	[[ $output == *'; to send it, repair or remove each bad record in it, and then repeat the command'* ]]
+	printf '1\nlong\n3\n' >input
+	run -65 piped send -q "$q" -l --max-message 3
+	[[ $output == *'repair or remove its first record'* ]]
+}
+
 @test "a run that needs no backup leaves no file" {
 	seq 3 >input
 	piped send -q "$q" -l
