@@ -63,6 +63,18 @@ restores_same() { # OPTION...
 	receive -q "$q" --until-empty | sort -n - received | cmp - input
 }
 
+@test "the error advises a new run only if the backup lacks a part of the input" {
+	local command=(send -q "$q" -l --retry-time 0.1 --window 5)
+	declare_queue "$q" '{"x-max-length": 10, "x-overflow": "reject-publish"}'
+	seq 500 >input
+	run -75 piped "${command[@]}"
+	[[ ${lines[0]} == *'; the rest of the input was not sent'* && $output == *"$saved"* ]]
+	[[ $output != *--on-error* && $output != *'a new run'* ]]
+	queue purge "$q"
+	run -75 "${command[@]}" < <(seq 1000000)
+	[[ ${lines[0]} == *'--reject-file FILE; a new run with the whole input, instead of the backup, repeats up to '* ]]
+}
+
 @test "the advice says to repair or remove a bad record first" {
 	seq -f '{"payload":"%g"}' 10 | sed '4s/.*/oops/' >input
 	run -65 piped send -J -q "$q"
