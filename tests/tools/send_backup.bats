@@ -167,6 +167,20 @@ restores_same() { # OPTION...
 	[ "$(backup)" = 'too long' ]
 }
 
+@test "the sender says that it has dropped the beginning of a record that is too long" {
+	local dropped='send: the bad record is not saved; dropped the * bytes of it read from standard input'
+	for options in -l - '--spool spool --connect-timeout 60 -'; do
+		# shellcheck disable=SC2086
+		run -65 send -q "$q" --max-message 3 $options < <(yes | tr -d '\n')
+		# shellcheck disable=SC2053
+		[[ ${lines[1]} == $dropped ]]
+		has_no_backup
+	done
+	echo long >input
+	run -65 piped send -q "$q" --max-message 3 -l
+	[[ $output != *dropped* && $(backup) == long ]]
+}
+
 @test "the lines of a decompressor come back, and the sender says that it has not read all" {
 	seq 100000 | gzip >input.gz
 	run -67 bash -c 'gzip -dc input.gz | send -r "$0" -l --window 1' "$q"
