@@ -26,10 +26,10 @@ undo() { eval "rmq send${lines[-1]#*: rmq send}"; }
 	run -0 move --discard --filter 'body~**' "$q"
 	file=$(echo "$PWD/state/rmq-tools/discarded-$q"-2*Z-*.jsonl)
 	[ "${lines[-2]}" = "move: discarded 300 messages of queue '$q'" ]
-	[ "${lines[-1]}" = "move: saved a backup; to undo the discard, run with the same \$AMQP_URL: rmq send -J --restore -f $file" ]
+	[ "${lines[-1]}" = "move: saved a backup; to undo the discard, run with the same \$AMQP_URL: rmq send --vhost ${VHOST:-/} -J --restore -f $file" ]
 	[ "$(stat -c %a state/rmq-tools "$file" | xargs)" = '700 600' ]
 	[ "$(depth "$q")" -eq 0 ]
-	undo
+	AMQP_URL=${AMQP_URL%/*}/other undo
 	receive -q "$q" --until-empty -F '%s %C %{a}\n' | cmp - <(seq -f '%g text/plain 1' 300)
 }
 
