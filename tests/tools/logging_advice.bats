@@ -72,7 +72,7 @@ piped() { "$@" < <(cat input); } # COMMAND...
 	chmod go= rmq-tools rmq-tools/config password
 	export AMQP_URL='' XDG_CONFIG_HOME=$PWD
 	AMQP_CONTEXT=away run -0 emit_log --spool kept --connect-timeout 1ms -v hi
-	[[ ${lines[-1]} == *"Connection refused; it stays there until you run, with the same connection options: $flush" ]]
+	[[ ${lines[-2]} == *"Connection refused; it stays there until you run, with the same connection options: $flush" ]]
 	AMQP_URL=$closed run -0 emit_log --spool kept hi
 	[[ $output == *"in the spool; it stays there until you run, with the same connection options: $flush" ]]
 	run -0 emit_log --spool kept hi # behind waiting messages, it does not connect to the default broker

@@ -58,7 +58,7 @@ setup() {
 @test "draining without an offset prints nothing, and says why" {
 	local how
 	for how in '' --stream-filter=red; do
-		run -0 --separate-stderr receive -q "$q" --peek ${how:+"$how"}
+		run -1 --separate-stderr receive -q "$q" --peek ${how:+"$how"}
 		[ "$stderr" = "receive: queue '$q' seems to be a stream; --offset=first reads it from the start" ]
 		run -0 --separate-stderr receive -q "$q" --until-empty ${how:+"$how"}
 		[ -z "$output" ]
