@@ -81,7 +81,7 @@ rmq_declared_length(const struct rmq *mq, const char *queue)
 {
 	const struct step *s = steps_find_queue(mq, rmq_bytes(queue));
 
-	return s != NULL && s->attempt.done ? s->attempt.messages : 0;
+	return s != NULL && s->attempt.done ? s->messages : 0;
 }
 
 bool

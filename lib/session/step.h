@@ -39,7 +39,6 @@ struct step_attempt {
 	bool		 deleted;		/* a look has shown that the queue is gone; see absent.c */
 	bool		 just_cancelled;	/* history.cancelled was set on this connection */
 	unsigned	 tries;			/* the number of refusals */
-	uint32_t	 messages;		/* that a queue had ready when the step was accepted */
 	char		 invalid[256];		/* why the broker refused the arguments, or "" */
 };
 
@@ -69,6 +68,7 @@ struct step {
 	struct step_attempt attempt;
 	struct step_history history;
 	struct description *description;	/* NULL unless the step only describes an exchange */
+	uint32_t	 messages;		/* that a queue had ready when the step was accepted */
 	TAILQ_ENTRY(step) next;
 };
 

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2016,SC2154 # words for another shell; the harness sets variables
+# shellcheck shell=bash disable=SC2016,SC2030,SC2031,SC2154 # words for another shell; variables of tests and spawn
 # SPDX-License-Identifier: MIT
 # The backup of move --discard, and the folder that all backups share.
 
