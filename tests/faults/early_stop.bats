@@ -28,10 +28,11 @@ expect_each_once() {
 	[ "$(sort -n processed)" = "$(seq 20)" ]
 }
 
+# A program that exits with another status than 0 after a signal sets $stopped.
 stop_while_subscribing() { # COMMAND...
 	prepare_queues 2
 	for _ in $(seq 8); do
-		"$interrupt" term consume-ok:1 "$@"
+		"$interrupt" term consume-ok:1 "$@" || [ $? -eq "${stopped:-0}" ]
 	done
 	expect_each_once
 }
@@ -39,7 +40,7 @@ stop_while_subscribing() { # COMMAND...
 # The cut connection uses up the only requeue that the limit allows.
 stop_while_resubscribing() { # COMMAND...
 	prepare_queues 1
-	"$interrupt" cut 1 "$interrupt" term consume-ok:2 "$@"
+	"$interrupt" cut 1 "$interrupt" term consume-ok:2 "$@" || [ $? -eq "${stopped:-0}" ]
 	expect_each_once
 }
 
@@ -48,11 +49,11 @@ stop_while_resubscribing() { # COMMAND...
 }
 
 @test "receive --peek: stops while subscribing do not use up the delivery limit" {
-	stop_while_subscribing receive -q "$queue" --delivery-limit 2 --peek
+	stopped=1 stop_while_subscribing receive -q "$queue" --delivery-limit 2 --peek
 }
 
 @test "move: stops while subscribing do not use up the delivery limit" {
-	stop_while_subscribing move --delivery-limit 2 "$queue" "$queue.moved"
+	stopped=1 stop_while_subscribing move --delivery-limit 2 "$queue" "$queue.moved"
 }
 
 @test "worker: stops while subscribing do not use up the delivery limit" {
@@ -64,7 +65,7 @@ stop_while_resubscribing() { # COMMAND...
 }
 
 @test "move: a stop while resubscribing does not count as a delivery" {
-	stop_while_resubscribing move --delivery-limit 1 "$queue" "$queue.moved"
+	stopped=1 stop_while_resubscribing move --delivery-limit 1 "$queue" "$queue.moved"
 }
 
 @test "worker: a stop while resubscribing does not count as a delivery" {
