@@ -296,7 +296,7 @@ safeguard_count_after(struct safeguard *g)
 		loop_goodbye(g->counter);
 	else if (rmq_failed(g->counter) || rmq_now() >= g->give_up_at)
 		tool_warn("cannot tell whether the scan has lost messages: %s",
-		    rmq_failed(g->counter) ? rmq_error(g->counter)->text : "its queue does not answer");
+		    rmq_failed(g->counter) ? rmq_error(g->counter)->text : "the broker did not answer in time");
 	else
 		return false;
 	return true;
