@@ -86,6 +86,8 @@ contents() { receive -q "$1" --until-empty | paste -sd ' '; } # QUEUE
 
 @test "long names with quotes and letters beyond ASCII are recorded, and leave room for the remedies" {
 	q=$q.\"\\ä$(printf %0230d 0)
+	# RabbitMQ 4 closes the connection when it has to report that a queue with such a name is missing.
+	declare_queue "$q"
 	send -q "$q" "${from[@]}"
 	send -q "$q" "${from[@]}"
 	run -78 send -q "${q}1" "${from[@]}"

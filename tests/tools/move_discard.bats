@@ -142,8 +142,9 @@ undo() { eval "rmq send${lines[-1]#*: rmq send}"; }
 	bodies "$q" | sort -n | cmp - <(seq 500)
 	need_mounts
 	send -q "$q" one
-	# The programs and the reports of their sanitizers may lie under /tmp, so the shell opens the program first.
+	# The program may lie under /tmp, so the shell opens it first. A sanitizer cannot create its log folder there.
 	HOME=$PWD/disk XDG_STATE_HOME='' TMPDIR='' run -73 on_small_disk ro 'exec 9<"$(command -v move)"
+		LSAN_OPTIONS+=:log_path=stderr UBSAN_OPTIONS+=:log_path=stderr
 		mount --bind disk /tmp && exec -a move /proc/self/fd/9 --discard "$1"' "$q"
 	[ "${lines[0]}" = "move: cannot save a backup: Read-only file system; $without" ]
 	run -0 move --discard=/dev/null "$q"
