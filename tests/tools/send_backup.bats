@@ -155,9 +155,10 @@ restores_same() { # OPTION...
 
 @test "one whole message that is too long is saved if all of it was read" {
 	mkfifo fifo
-	spawn writer sh -c 'exec >fifo; until [ -e go ]; do sleep 0.1; done; echo too long'
-	spawn sender send -v -q "$q" -f fifo --max-message 3 --connect-timeout 60
-	await_log connected sender.err
+	spawn writer sh -c 'exec >fifo; printf too; touch written; until [ -e go ]; do sleep 0.1; done; echo " long"'
+	spawn sender send -q "$q" -f fifo --max-message 3 --connect-timeout 60
+	# A sender takes nothing out of a pipe until its declarations are answered, which is later than its login.
+	await 60 eval '[ -e written ] && ! read -r -t 0 <fifo'
 	kill -STOP "$sender_pid"
 	await 10 is_stopped "$sender_pid"
 	touch go

@@ -204,6 +204,7 @@ spawn_busy() { # OPTION...
 	done
 	for run in empty:0 done:1; do
 		spawn_busy --until-${run%:*} --fleet "$queue"
+		await 20 fleet -c 1 "$queue" list # a job can begin before its worker has joined
 		fleet "$queue" drain -c 1 -W 60
 		touch go
 		expect_status "${run#*:}" w
