@@ -8,9 +8,14 @@
 # Any other image can take the file: COPY --from=rmq-tools /usr/bin/rmq /usr/local/bin/
 # If the mirror lacks curl's source package, rmq is linked dynamically instead, and works only in this image.
 # The base can come from a registry of your own: --build-arg BASE=registry.example/debian:13
+# So can the image MICROMAMBA, whose program installs a newer compiler and CMake than Debian has.
 ARG BASE=debian:trixie-slim
+ARG MICROMAMBA=mambaorg/micromamba:2
+
+FROM ${MICROMAMBA} AS micromamba
 
 FROM ${BASE} AS build
+COPY --from=micromamba /bin/micromamba /usr/local/bin/
 COPY . /src
 RUN /src/packaging/build-image /out
 

@@ -28,7 +28,7 @@ jobs:
         image:
           - debian:12.15-slim@sha256:734a72b3d6142a71993b4bc580ca01d8ca687f77a2c422d96a961d3376b179bc
           - debian:13.7-slim@sha256:a72b4433de1cf7d6bae0c4cee74d0547f58601a643b3375f070c51600d63b6b2
-        preset: [dev, release]
+        preset: [dev, release, clang]
         include:
           - tier: --wide
           - preset: dev
@@ -40,6 +40,10 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3.2.1
+        with:
+          init-shell: none
+      - run: scripts/github-toolchain
       - run: scripts/test ${{ matrix.tier }} --preset ${{ matrix.preset }}
       - run: scripts/test --rest -L unit --preset ${{ matrix.preset }}
         if: matrix.tier == '--wide'
@@ -52,6 +56,10 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3.2.1
+        with:
+          init-shell: none
+      - run: scripts/github-toolchain gcc cmake
       - run: scripts/lint
 
   rabbitmq:
@@ -64,11 +72,6 @@ jobs:
           - 3.13.7-management@sha256:e582c0bc7766f3342496d8485efb5a1df782b5ce3886ad017e2eaae442311f69
           - 4.0.9-management@sha256:c405df63e4fb4fb5e2dfa2177dc367914f5f288b3b6b9ed959cfcc69908742c5
           - 4.3.7-management@sha256:8e913a7748f808be4ce117c3df11817935775bcd83934d4de92441a7e93e9899
-        preset: [dev, clang]
-        include:
-          - tier: --wide
-          - preset: dev
-            tier: --all
     env:
       BROKER_BACKEND: docker
       RABBITMQ_TAG: ${{ matrix.tag }}
@@ -78,9 +81,11 @@ jobs:
           persist-credentials: false
           fetch-depth: 0 # for the comparison with the previous release
       - run: scripts/github-namespaces
-      - run: scripts/test ${{ matrix.tier }} --preset ${{ matrix.preset }}
-      - run: scripts/test --rest -L unit --preset ${{ matrix.preset }}
-        if: matrix.tier == '--wide'
+      - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3.2.1
+        with:
+          init-shell: none
+      - run: scripts/github-toolchain
+      - run: scripts/test --all
 
   macos:
     runs-on: macos-15

@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: MIT
-# With too old a bash or CMake, the scripts say what they need before they change anything. The versions are simulated.
+# With too old a bash, GCC, CMake or Node.js, the scripts say what they need before they change anything. The versions are simulated.
 
 tmp=$(mktemp -d) || exit 71
 trap 'rm -rf "$tmp"' EXIT
@@ -26,8 +26,31 @@ stand_in() { # COMMAND BODY
 }
 stand_in id 'echo 1000'
 stand_in sudo "echo \"\$*\" >> '$tmp/calls'; [ \"\$1\" != sh ] || cat > /dev/null"
-stand_in cmake 'exit 127'
-stand_in apt-cache 'echo "  Candidate: 3.18.4-2+deb11u1"'
-refuses "CMake 3.18.4: put 3.22 or later in PATH, or use a release's static" \
-	env PATH="$tmp:$PATH" scripts/bootstrap missing-package
-! grep 'apt-get install' "$tmp/calls"
+
+bootstrap() { env -u CC PATH="$tmp:$PATH" scripts/bootstrap missing-package "$@"; }
+
+stand_in cc 'echo 15'
+stand_in cmake 'echo cmake version 4.3.4'
+stand_in node 'echo v24.21.0'
+refuses 'GCC 15: put 16 or later in PATH (scripts/toolchain' bootstrap
+stand_in cc 'echo 16'
+refuses 'CMake 4.3.4: put 4.4 or later' bootstrap
+stand_in cmake 'echo cmake version 4.10.0'
+refuses 'Node.js 24.21.0: put 26 or later' bootstrap --test=tools_worker_examples
+
+# Without a compiler, the version that counts is that of apt.
+mkdir "$tmp/bare"
+for name in bash sh dirname sed grep head sort uname cat realpath apt-get dpkg-query; do
+	ln -s "$(command -v "$name")" "$tmp/bare/"
+done
+rm "$tmp/cc"
+stand_in apt-cache 'echo "  Candidate: 4:14.2.0-1"'
+refuses 'GCC 14.2.0: put 16 or later' env PATH="$tmp:$tmp/bare" scripts/bootstrap
+refuses 'micromamba is not in PATH' env PATH="$tmp/bare" scripts/toolchain "$tmp/prefix"
+if grep 'apt-get install' "$tmp/calls"; then exit 1; fi
+
+# Only the tests of Node.js need it, and a named package needs no compiler.
+stand_in cc 'echo 16'
+refuses 'installed, but not found: missing-package' bootstrap
+stand_in cc 'echo 15'
+refuses 'installed, but not found: missing-package' bootstrap --only

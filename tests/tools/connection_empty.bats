@@ -69,7 +69,7 @@ tries() { # ADDRESS ARG...
 	done
 }
 
-# Runs the step of action.yml as GitHub would, but without a network.
+# Runs the command of action.yml as GitHub would, but without a network.
 action() { # INPUT=VALUE...
 	GITHUB_ACTION_PATH=$tests/.. GITHUB_PATH=$PWD/path RMQ_BIN=$(dirname "$(command -v rmq)") \
 		unshare --map-root-user --net /usr/bin/python3 - "$@" <<-'END'
@@ -77,7 +77,7 @@ action() { # INPUT=VALUE...
 		action = yaml.safe_load(open(os.environ["GITHUB_ACTION_PATH"] + "/action.yml"))
 		inputs = {name: it.get("default", "") for name, it in action["inputs"].items()}
 		inputs.update(word.split("=", 1) for word in sys.argv[1:])
-		step, = action["runs"]["steps"]
+		step, = [it for it in action["runs"]["steps"] if "run" in it]
 		for name, value in step["env"].items():
 		    os.environ[name] = re.sub(r"\$\{\{ inputs\.(\w+) }}", lambda m: inputs[m[1]], value)
 		os.execlp("bash", "bash", "-c", step["run"])

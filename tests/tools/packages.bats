@@ -55,7 +55,6 @@ unavailable() { # REASON
 	"$tests/../.ci/root" run "$fresh" env CMAKE_C_COMPILER_LAUNCHER=/unoptimised sh -ec '
 		scripts/bootstrap
 		cp /usr/bin/ninja /usr/local/bin/ && dpkg -r ninja-build
-		export PATH=/usr/local/bin:$PATH
 		tag=v$(sed -n "s/^project(rmq-tools VERSION \([0-9.]*\).*/\1/p" CMakeLists.txt)
 		scripts/release make "$tag"
 		scripts/release check "$tag"'
