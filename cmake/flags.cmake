@@ -17,7 +17,15 @@ option(HARDEN "Compile and link with hardening flags" OFF)
 option(TIDY "Run clang-tidy beside the compiler" OFF)
 set(SANITIZE "" CACHE STRING "Sanitizers, separated by commas")
 
-set(CMAKE_C_STANDARD 11)
+set(oldest_GNU 16)
+set(oldest_Clang 20)
+set(oldest ${oldest_${CMAKE_C_COMPILER_ID}})
+if(oldest AND CMAKE_C_COMPILER_VERSION VERSION_LESS oldest)
+  message(FATAL_ERROR "${CMAKE_C_COMPILER} has version ${CMAKE_C_COMPILER_VERSION}, but the build needs GCC "
+    "${oldest_GNU}, clang ${oldest_Clang} or later. Put one in PATH or CC, and configure again with --fresh.")
+endif()
+
+set(CMAKE_C_STANDARD 23)
 set(CMAKE_C_STANDARD_REQUIRED ON)
 set(CMAKE_C_EXTENSIONS OFF)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
@@ -36,8 +44,7 @@ target_compile_definitions(flags INTERFACE _GNU_SOURCE LIBBSD_NETBSD_VIS _FILE_O
 target_compile_options(flags INTERFACE
   -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes
   -Wwrite-strings -Wconversion -Wformat=2 -Wvla -Wimplicit-fallthrough
-  -Wno-missing-field-initializers # an option's entry leaves most of them out
-  -Werror=implicit-function-declaration -Werror=int-conversion)
+  -Wno-missing-field-initializers) # an option's entry leaves most of them out
 
 # The same program from any folder: https://reproducible-builds.org/docs/build-path/
 target_compile_options(flags INTERFACE -ffile-prefix-map=${PROJECT_SOURCE_DIR}=. -ffile-prefix-map=${CMAKE_BINARY_DIR}=build)
@@ -103,6 +110,6 @@ if(HARDEN)
 endif()
 
 if(TIDY)
-  find_program(CLANG_TIDY clang-tidy REQUIRED)
+  find_program(CLANG_TIDY clang-tidy-22 REQUIRED)
   set(CMAKE_C_CLANG_TIDY ${CLANG_TIDY} --quiet)
 endif()

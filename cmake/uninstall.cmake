@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.22)
+cmake_minimum_required(VERSION 4.4)
 # Removes what was installed the last time: -DMANIFEST=FILE -P uninstall.cmake
 # Of the folders only those that have our name, and nothing of somebody else's in them.
 if(NOT EXISTS ${MANIFEST})

@@ -16,7 +16,7 @@ done
 echo '{"version": 3, "configurePresets": [{"name": "dev", "binaryDir": "build/dev", "generator": "Ninja"}]}' \
 	> CMakePresets.json
 cat > CMakeLists.txt <<'END'
-cmake_minimum_required(VERSION 3.22)
+cmake_minimum_required(VERSION 4.4)
 project(stand-in NONE)
 enable_testing()
 foreach(name whole partial renamed wider late)
