@@ -372,8 +372,12 @@ finish(struct rpc_run *run)
 	rmq_free(run->mq);
 	reply_queue_free(&run->queue);
 	/* With 2>&1, a stalled reader must not hold up a stop. */
-	if (run->exit_by >= 0 && !rpc_can_report(LINK_LATE))
-		dup2(open("/dev/null", O_WRONLY | O_CLOEXEC), STDERR_FILENO);
+	if (run->exit_by >= 0 && !rpc_can_report(LINK_LATE)) {
+		int null = open("/dev/null", O_WRONLY | O_CLOEXEC);
+
+		if (null != -1)
+			dup2(null, STDERR_FILENO);
+	}
 	rpc_finish_requests(run, true);
 	input_remains = rpc_reject_unsent(run);
 	rejects_flush(&run->rejects);

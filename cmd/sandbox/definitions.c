@@ -32,7 +32,8 @@ static const struct kind {
 static json_t *
 parse_file(const char *path)
 {
-	FILE *file = strcmp(path, "-") == 0 ? stdin : fopen(path, "r");
+	bool is_stdin = strcmp(path, "-") == 0;
+	FILE *file = is_stdin ? stdin : fopen(path, "r");
 	char *text = text_check(malloc(MAX_BYTES + 1));
 	size_t len = file != NULL ? fread(text, 1, MAX_BYTES + 1, file) : 0, bom = encoding_bom_length(text, len);
 	json_error_t syntax;
@@ -40,7 +41,7 @@ parse_file(const char *path)
 
 	if (file == NULL || ferror(file))
 		tool_fail(errno == ENOMEM ? EX_OSERR : EX_NOINPUT, CANNOT_LOAD "%s", path, strerror(errno));
-	if (file != stdin)
+	if (!is_stdin)
 		fclose(file);
 	if (compression_problem(text, len) != NULL)
 		tool_fail(EX_DATAERR, CANNOT_LOAD "%s", path, compression_problem(text, len));
@@ -173,7 +174,7 @@ definitions_names(const json_t *export, const char *list)
 	return names;
 }
 
-static _Noreturn void
+[[noreturn]] static void
 fail_undefined(const char *path, const json_t *binding, const char *type, const char *name, bool is_exported)
 {
 	json_t *entry = text_check(json_pack("{s:s, s:s, s:b}", "name", name, "type", "TYPE", "internal", true));

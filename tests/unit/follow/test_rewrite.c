@@ -114,7 +114,8 @@ skips_the_old_file_if_the_new_one_grows_during_the_scan(void **state)
 static void
 shell(const char *command)
 {
-	assert_int_equal(system(command), 0);	/* NOLINT(cert-env33-c): the commands are constants */
+	/* NOLINTNEXTLINE(cert-env33-c,bugprone-command-processor): the commands are constants */
+	assert_int_equal(system(command), 0);
 }
 
 /* The time in the future keeps the archive recent on a slow machine. */

@@ -77,7 +77,8 @@ requeues_follow_the_order_of_the_channels(void **state)
 	peer_ok(&p, AMQP_BASIC_QOS_OK_METHOD);
 	peer_expect_nothing(&p);
 	peer_wait(&p, 2000);
-	for (p.channel = CHANNEL; p.channel <= NEXT_CHANNEL; p.channel += NEXT_CHANNEL - CHANNEL) {
+	for (int i = 0; i < 2; i++) {
+		p.channel = i == 0 ? CHANNEL : NEXT_CHANNEL;
 		assert_true(((amqp_basic_nack_t *)peer_expect(&p, AMQP_BASIC_NACK_METHOD))->multiple);
 		peer_expect(&p, AMQP_CHANNEL_CLOSE_METHOD);
 		peer_expect_nothing(&p);
