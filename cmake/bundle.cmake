@@ -1,16 +1,21 @@
 # cmake -DLIST=FILE -DOUTPUT=FILE -P bundle.cmake: writes bundle_data, which cmd/bundle/bundle.h describes.
 # LIST holds a CMake list with three items for each entry: its kind, its path, and its source file or link target.
 
+function(append_text text)
+  string(HEX "${text}" hex)
+  string(REGEX REPLACE "(..)" "0x\\1," bytes "${hex}")
+  file(APPEND ${OUTPUT} "${bytes}0,\n")
+endfunction()
+
 file(READ ${LIST} entries)
-file(WRITE ${OUTPUT} "#include \"bundle/bundle.h\"\nconst char bundle_data[] =\n")
+file(WRITE ${OUTPUT} "#include \"bundle/bundle.h\"\nconst unsigned char bundle_data[] = {\n")
 while(entries)
   list(POP_FRONT entries kind path source)
+  append_text(${kind}${path})
   if(kind STREQUAL "f")
-    file(READ ${source} text HEX)
-    string(REGEX REPLACE "(..)" "\\\\x\\1" text "${text}")
+    file(APPEND ${OUTPUT} "#embed \"${source}\" suffix(,)\n0,\n")
   else()
-    set(text ${source})
+    append_text(${source})
   endif()
-  file(APPEND ${OUTPUT} "\"${kind}${path}\\0\" \"${text}\\0\"\n")
 endwhile()
-file(APPEND ${OUTPUT} ";\n")
+file(APPEND ${OUTPUT} "0 };\n")

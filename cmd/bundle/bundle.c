@@ -30,7 +30,7 @@ struct entry {
 static bool
 next_entry(struct entry *e)
 {
-	const char *start = e->text != NULL ? strchr(e->text, '\0') + 1 : bundle_data;
+	const char *start = e->text != NULL ? strchr(e->text, '\0') + 1 : (const char *)bundle_data;
 
 	if (*start == '\0')
 		return false;

@@ -4,7 +4,6 @@
 #define BUNDLE_HIDDEN_H
 
 #include <limits.h>
-#include <stdbool.h>
 
 /*
  * Returns true, and sets `hidden', if the link is the first program of its name in PATH and a different one follows.
