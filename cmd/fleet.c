@@ -55,7 +55,7 @@ order(const char *word)
 	return -1;
 }
 
-static _Noreturn void
+[[noreturn]] static void
 unknown(const char *name, const char *word)
 {
 	char near[128];

@@ -98,7 +98,7 @@ listen_to_exchange(struct consume what)
 }
 
 /* Suggests an option for each operand, up to any misplaced options.  A URL is not shown, as it may have a password. */
-static _Noreturn void
+[[noreturn]] static void
 refuse_operands(int argc, char *argv[])
 {
 	static struct rmq_buffer advice;

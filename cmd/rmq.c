@@ -63,7 +63,7 @@ ping(int argc, char *argv[])
 	return tool_end(queue_wait(argv));
 }
 
-static _Noreturn void
+[[noreturn]] static void
 unknown(const char *word, bool is_page)
 {
 	const char *kind = is_page ? "manual page" : "program";
@@ -103,7 +103,7 @@ show_page(const char *argv0, const char *word)
 	return tool_end(EX_OK);
 }
 
-static _Noreturn void
+[[noreturn]] static void
 unpack(int argc, char *argv[])
 {
 	static char called[] = "rmq unpack";
@@ -122,7 +122,7 @@ unpack(int argc, char *argv[])
 	exit(tool_end(bundle_unpack(argv[0])));
 }
 
-static _Noreturn void
+[[noreturn]] static void
 help(int argc, char *argv[])
 {
 	static char option[] = "--help";

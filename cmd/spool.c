@@ -50,7 +50,7 @@ find(const char *name)
 }
 
 /* Options before the command are those that help. */
-static _Noreturn void
+[[noreturn]] static void
 no_command(int argc, char *argv[])
 {
 	tool_start(&tool, &argc, &argv);

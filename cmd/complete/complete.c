@@ -46,7 +46,7 @@ offer(const char *name)
 	free(safe);
 }
 
-static _Noreturn void
+[[noreturn]] static void
 answer(const char *resource)
 {
 	const char *name;
@@ -156,7 +156,7 @@ find_resource(const struct tool *tool, char **words)
 	return value > 0 ? option_resource(o) : NULL;
 }
 
-static _Noreturn void
+[[noreturn]] static void
 on_start(const struct tool *tool, char **arguments)
 {
 	const char *resource = find_resource(tool, arguments);

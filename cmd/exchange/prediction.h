@@ -7,7 +7,6 @@
 #define EXCHANGE_PREDICTION_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 struct prediction {
 	json_t		*exchanges;	/* from routes_fetch(); remarks are added to their bindings */

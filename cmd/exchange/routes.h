@@ -4,7 +4,6 @@
 #define ROUTES_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 /*
  * Returns an object that maps names to exchanges, each as `exchange list -J' prints it after routes_add_bindings().

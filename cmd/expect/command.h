@@ -5,7 +5,6 @@
 #ifndef EXPECT_COMMAND_H
 #define EXPECT_COMMAND_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 #include "expect/result.h"

@@ -10,7 +10,6 @@
 #ifndef EXPECT_H
 #define EXPECT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "tool/opt.h"

@@ -7,7 +7,6 @@
 #ifndef EXPECT_JUNIT_H
 #define EXPECT_JUNIT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "expect/result.h"

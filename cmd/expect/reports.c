@@ -50,7 +50,7 @@ reports_own_output(void)
 	return tap != NO_TAP;
 }
 
-static _Noreturn void
+[[noreturn]] static void
 fail_for_memory(void)
 {
 	tool_fail(EX_OSERR, "cannot write a report: out of memory");

@@ -3,8 +3,6 @@
 #ifndef EXPECT_REPORTS_H
 #define EXPECT_REPORTS_H
 
-#include <stdbool.h>
-
 #include "expect/expect.h"
 #include "expect/result.h"
 

@@ -10,7 +10,7 @@
 #include "tool/escape.h"
 #include "tool/tool.h"
 
-static _Noreturn void
+[[noreturn]] static void
 fail_for_memory(void)
 {
 	tool_fail(EX_OSERR, "cannot report the result: out of memory");

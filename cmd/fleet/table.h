@@ -3,7 +3,6 @@
 #ifndef TABLE_H
 #define TABLE_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 struct json_t;		/* jansson's */

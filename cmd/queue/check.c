@@ -82,7 +82,7 @@ is_limited(enum verdict_metric m)
 	return verdict.limits[m].critical >= 0;
 }
 
-static _Noreturn void
+[[noreturn]] static void
 fail_unanswered(const struct order_session *s)
 {
 	if (rmq_failed(s->mq))

@@ -22,6 +22,6 @@ int	queue_check(char **operands);
 int	queue_wait(char **operands);
 extern bool queue_wait_is_ping;	/* it runs as "rmq ping" */
 
-_Noreturn void queue_check_failed(const char *reason);	/* for tool_on_failure */
+[[noreturn]] void queue_check_failed(const char *reason);	/* for tool_on_failure */
 
 #endif

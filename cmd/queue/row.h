@@ -4,7 +4,6 @@
 #define ROW_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 enum row_metric { ROW_READY, ROW_UNACKED, ROW_CONSUMERS, ROW_RATE_IN, ROW_RATE_OUT, ROW_METRICS };

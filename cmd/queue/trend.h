@@ -3,7 +3,6 @@
 #ifndef TREND_H
 #define TREND_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -6,7 +6,6 @@
 #ifndef VERDICT_H
 #define VERDICT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -65,7 +65,7 @@ child_catch_signals(void)
 	signal(SIGCHLD, SIG_DFL);
 }
 
-static _Noreturn void
+[[noreturn]] static void
 execute(char *const argv[], char **env)
 {
 	int error;

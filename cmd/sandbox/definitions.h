@@ -10,7 +10,6 @@
 #define DEFINITIONS_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #define CANNOT_LOAD "cannot load the definitions in '%s': "
 

@@ -3,7 +3,6 @@
 #ifndef SANDBOX_H
 #define SANDBOX_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct sandbox {

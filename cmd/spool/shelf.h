@@ -3,7 +3,6 @@
 #ifndef SHELF_H
 #define SHELF_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -12,7 +12,6 @@
 #ifndef RMQ_POISON_H
 #define RMQ_POISON_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct poison {

@@ -13,7 +13,6 @@
 #ifndef RMQ_TRIAL_H
 #define RMQ_TRIAL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -18,7 +18,6 @@
 #ifndef RMQ_MOVEMENT_H
 #define RMQ_MOVEMENT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

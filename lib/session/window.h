@@ -18,7 +18,6 @@
 #ifndef RMQ_WINDOW_H
 #define RMQ_WINDOW_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

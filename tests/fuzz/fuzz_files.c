@@ -33,7 +33,7 @@ __asan_default_options(void)
 }
 
 /* The linker puts this in the place of tool_fail(). */
-__attribute__((noreturn, format(printf, 2, 3))) void __wrap_tool_fail(int status, const char *fmt, ...);
+[[noreturn, gnu::format(printf, 2, 3)]] void __wrap_tool_fail(int status, const char *fmt, ...);
 
 void
 __wrap_tool_fail(int status, const char *fmt, ...)

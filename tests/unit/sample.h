@@ -3,7 +3,6 @@
 #ifndef SAMPLE_H
 #define SAMPLE_H
 
-#include <stdbool.h>
 #include <string.h>
 
 #include "seeded.h"

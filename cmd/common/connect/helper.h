@@ -9,7 +9,6 @@
 #ifndef HELPER_H
 #define HELPER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <rmq.h>

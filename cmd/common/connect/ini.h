@@ -9,7 +9,6 @@
 #ifndef INI_H
 #define INI_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum ini_kind { INI_SECTION, INI_SETTING, INI_MALFORMED };

@@ -10,7 +10,6 @@
 
 #include <sys/types.h>
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define PRIVATE_OTHER_OWNER "it belongs to another user"	/* one of private_read()'s reasons */

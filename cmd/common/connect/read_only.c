@@ -14,7 +14,7 @@ read_only_allow(bool only_looks)
 	is_allowed = only_looks;
 }
 
-static _Noreturn void
+[[noreturn]] static void
 refuse(const char *reason, const char *way_to_look)
 {
 	tool_fail(EX_NOPERM, "refused, because read-only is set and %s; to look, %s; "

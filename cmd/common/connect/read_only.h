@@ -7,8 +7,6 @@
 #ifndef CONNECT_READ_ONLY_H
 #define CONNECT_READ_ONLY_H
 
-#include <stdbool.h>
-
 extern int read_only_option;	/* 0 or 1; written only by the entry in opt_connect */
 
 void	read_only_allow(bool only_looks);	/* call it before connect_config() */
@@ -17,6 +15,6 @@ void	read_only_allow(bool only_looks);	/* call it before connect_config() */
  * finds the queues and exchanges that it would otherwise create.  connect_config() calls it.
  */
 void	read_only_enforce(void);
-_Noreturn void read_only_refuse(const char *reason);	/* for what only the broker can reveal */
+[[noreturn]] void read_only_refuse(const char *reason);	/* for what only the broker can reveal */
 
 #endif

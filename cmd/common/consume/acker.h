@@ -3,7 +3,6 @@
 #ifndef CONSUME_ACKER_H
 #define CONSUME_ACKER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Read-only outside acker.c. */

@@ -15,7 +15,6 @@
 #ifndef CONSUME_H
 #define CONSUME_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include <rmq.h>

@@ -3,8 +3,6 @@
 #ifndef CONSUME_MODE_H
 #define CONSUME_MODE_H
 
-#include <stdbool.h>
-
 enum mode {
 	MODE_TAKE,		/* consumes from queues that outlive the run */
 	MODE_PEEK,

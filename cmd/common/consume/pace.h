@@ -15,7 +15,6 @@
 #ifndef CONSUME_PACE_H
 #define CONSUME_PACE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

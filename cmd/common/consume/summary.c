@@ -38,7 +38,7 @@ summary_wanted(void)
 	return fields.count > 0;
 }
 
-static _Noreturn void
+[[noreturn]] static void
 out_of_memory(void)
 {
 	tool_fail(EX_OSERR, "cannot receive: out of memory");

@@ -7,7 +7,6 @@
 #ifndef DIRWATCH_H
 #define DIRWATCH_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum { DIRWATCH_FILES = 8 };

@@ -6,7 +6,6 @@
 #include <sys/types.h>
 #include <sys/stat.h>
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define NS_PER_SECOND INT64_C(1000000000)

@@ -3,8 +3,6 @@
 #ifndef PATTERN_H
 #define PATTERN_H
 
-#include <stdbool.h>
-
 typedef bool pattern_visitor(const char *pattern, void *arg);
 
 bool	pattern_is_glob(const char *text);

@@ -8,8 +8,6 @@
 #ifndef INPUT_DESTINATION_H
 #define INPUT_DESTINATION_H
 
-#include <stdbool.h>
-
 struct json_t;		/* jansson's */
 
 enum { DESTINATION_TEXT = 1024 };

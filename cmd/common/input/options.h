@@ -3,7 +3,6 @@
 #ifndef INPUT_OPTIONS_H
 #define INPUT_OPTIONS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <rmq.h>

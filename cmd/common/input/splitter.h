@@ -11,7 +11,6 @@
 #ifndef SPLITTER_H
 #define SPLITTER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* The input bytes that have been read but not yet consumed. */

@@ -9,7 +9,6 @@
 #ifndef RATE_H
 #define RATE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "tool/opt.h"

@@ -88,7 +88,7 @@ api_open(int64_t deadline)
 	api_open_with(&config, deadline);
 }
 
-static _Noreturn void
+[[noreturn]] static void
 fail(const char *resource, enum rmq_status status, const char *reason)
 {
 	tool_fail(status_of(status), "cannot list %s at %s: %s", resource, api.endpoints[api.current].label, reason);

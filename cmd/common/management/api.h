@@ -13,7 +13,6 @@
 #define API_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <rmq.h>
@@ -85,6 +84,6 @@ bool	 api_vhost_has_slash(void);	/* whether our virtual host's name contains a s
 bool	 api_is_other_cluster(const char *name);
 
 /* Reports a reply whose JSON has an unexpected shape, and exits with status 76. */
-_Noreturn void api_reject_reply(const char *resource);
+[[noreturn]] void api_reject_reply(const char *resource);
 
 #endif

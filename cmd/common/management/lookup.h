@@ -9,7 +9,6 @@
 #define LOOKUP_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 enum { LOOKUP_MAX_ROWS = 500 };	/* the most rows that lookup_containing() returns */
 

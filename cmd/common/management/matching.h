@@ -7,7 +7,6 @@
 #define MANAGEMENT_MATCHING_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 enum matching { MATCHING_NEVER, MATCHING_MAYBE, MATCHING_ALWAYS };	/* in order of rising certainty of a match */
 

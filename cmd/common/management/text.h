@@ -4,7 +4,6 @@
 #define MANAGEMENT_TEXT_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdio.h>
 
 /* A string that is built with stdio. */

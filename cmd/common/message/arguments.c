@@ -5,7 +5,7 @@
 #include "message/headers.h"
 #include "tool/tool.h"
 
-static _Noreturn void
+[[noreturn]] static void
 fail_without_memory(void)
 {
 	tool_fail(EX_OSERR, "cannot declare queues: out of memory");

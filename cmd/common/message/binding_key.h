@@ -3,7 +3,6 @@
 #ifndef MESSAGE_BINDING_KEY_H
 #define MESSAGE_BINDING_KEY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define BINDING_KEY_WILDCARDS "*#+>"	/* those of AMQP, MQTT and NATS */

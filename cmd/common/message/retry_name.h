@@ -9,7 +9,6 @@
 #ifndef MESSAGE_RETRY_NAME_H
 #define MESSAGE_RETRY_NAME_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <rmq_data.h>

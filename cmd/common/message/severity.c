@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* See severity.h. */
 
-#include <stdbool.h>
 #include <string.h>
 
 #include "message/severity.h"

@@ -8,8 +8,6 @@
 #ifndef TRACE_H
 #define TRACE_H
 
-#include <stdbool.h>
-
 /* NULL is neither.  A later version than 00 may say more at its end. */
 bool	trace_is_parent(const char *);
 bool	trace_is_state(const char *);	/* something that everybody must be able to pass on */

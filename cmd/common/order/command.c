@@ -111,7 +111,7 @@ collect_options(const struct commands *commands, struct tool *tool)
 }
 
 /* "declare, bind or delete" */
-static _Noreturn void
+[[noreturn]] static void
 needs_command(const struct commands *commands)
 {
 	char text[256] = "";
@@ -139,7 +139,7 @@ ours(const struct commands *commands, const char *word)
 	return NULL;
 }
 
-static _Noreturn void
+[[noreturn]] static void
 unknown(const struct commands *commands, const char *word)
 {
 	const char *use = ours(commands, word);
@@ -157,7 +157,7 @@ unknown(const struct commands *commands, const char *word)
 }
 
 /* Options before the command are those that help. */
-static _Noreturn void
+[[noreturn]] static void
 no_command(const struct commands *commands, int argc, char **argv)
 {
 	static struct tool tool = { .operands = "COMMAND [operand ...]" };

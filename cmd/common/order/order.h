@@ -9,7 +9,6 @@
 #ifndef ORDER_H
 #define ORDER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <rmq_probe.h>

@@ -14,8 +14,6 @@
 #ifndef OUTPUT_ANCESTOR_H
 #define OUTPUT_ANCESTOR_H
 
-#include <stdbool.h>
-
 enum ancestor {
 	ANCESTOR_NONE,		/* no ancestor that we can inspect reads the pipe; no need to ask again */
 	ANCESTOR_UNKNOWN,

@@ -13,7 +13,6 @@
 #ifndef FOLDER_H
 #define FOLDER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <rmq.h>

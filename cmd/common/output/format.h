@@ -9,7 +9,6 @@
 #ifndef FORMAT_H
 #define FORMAT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include <rmq.h>

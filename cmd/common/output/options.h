@@ -3,8 +3,6 @@
 #ifndef OUTPUT_OPTIONS_H
 #define OUTPUT_OPTIONS_H
 
-#include <stdbool.h>
-
 #include "tool/opt.h"
 
 /* -F, -J, --long, --timestamps, -0, -D, --raw, --output-dir, --name, --chat */

@@ -132,7 +132,7 @@ end_old_record(struct output *out)
 	output_end(out, 0);
 }
 
-static _Noreturn void
+[[noreturn]] static void
 fail_to_read(const char *path)
 {
 	tool_fail(EX_IOERR, "cannot read '%s': %s", path, strerror(errno));

@@ -9,7 +9,6 @@
 #ifndef PRINT_H
 #define PRINT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <rmq.h>

@@ -13,7 +13,6 @@
 #ifndef OUTPUT_READER_H
 #define OUTPUT_READER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -9,7 +9,6 @@
 #ifndef OUTPUT_TRICKLE_H
 #define OUTPUT_TRICKLE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Read-only outside trickle.c.  All zero is a trickle that is over. */

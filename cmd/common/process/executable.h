@@ -7,8 +7,6 @@
 #ifndef PROCESS_EXECUTABLE_H
 #define PROCESS_EXECUTABLE_H
 
-#include <stdbool.h>
-
 enum { EXECUTABLE_UNUSABLE = 126, EXECUTABLE_NOT_FOUND = 127, EXECUTABLE_TEXT = 1024 };
 
 /* Searches PATH as execvp() does, and checks the #! line.  Returns 0, or an exit status and the problem. */

@@ -79,7 +79,7 @@ overwrite_arguments(void)
 }
 
 /* Runs the guard process.  Its own session and name keep it alive when the parent is killed by group or by name. */
-static _Noreturn void
+[[noreturn]] static void
 watch(int read_end)
 {
 	char byte;

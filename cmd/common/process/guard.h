@@ -12,7 +12,6 @@
 
 #include <sys/types.h>
 
-#include <stdbool.h>
 #include <stddef.h>
 
 bool	guard_start(size_t max_jobs);	/* forks the guard process; on failure, returns false and sets errno */

@@ -3,8 +3,6 @@
 #ifndef DUE_H
 #define DUE_H
 
-#include <stdbool.h>
-
 #include "tool/opt.h"
 
 enum { DUE_DAYS = 97 };	/* from now at most */

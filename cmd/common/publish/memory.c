@@ -3,7 +3,6 @@
 
 #include <sys/mman.h>
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <unistd.h>

@@ -3,7 +3,6 @@
 #ifndef RECORDS_H
 #define RECORDS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

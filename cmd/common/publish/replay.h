@@ -8,7 +8,6 @@
 #ifndef REPLAY_H
 #define REPLAY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct replay {

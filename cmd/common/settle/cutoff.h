@@ -16,7 +16,6 @@
 #ifndef SETTLE_CUTOFF_H
 #define SETTLE_CUTOFF_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum { CUTOFF_PRIORITIES = UINT8_MAX + 1 };

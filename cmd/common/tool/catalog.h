@@ -3,7 +3,6 @@
 #ifndef CATALOG_H
 #define CATALOG_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* The summary of "rmq ping", which is a command of rmq and not a program. */

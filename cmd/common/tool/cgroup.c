@@ -2,7 +2,6 @@
 /* See cgroup.h, and cgroups(7) for the files. */
 #include <sys/param.h>
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -3,8 +3,6 @@
 #ifndef TOOL_DISK_H
 #define TOOL_DISK_H
 
-#include <stdbool.h>
-
 /* DISK_BUSY means that another process holds the lock.  A failed sync may have dropped the data, so never retry it. */
 enum disk_result { DISK_DONE, DISK_BUSY, DISK_UNSUPPORTED, DISK_FAILED };
 

@@ -2,7 +2,6 @@
 /* See escape.h.  vis(3) does the ASCII; what is beyond differs from system to system, so it is decided here. */
 
 #include <locale.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -7,7 +7,6 @@
 #ifndef ESCAPE_H
 #define ESCAPE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* The escaped text, to be freed; NULL if there is no memory. */

@@ -3,7 +3,6 @@
 #ifndef TOOL_MEMORY_H
 #define TOOL_MEMORY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum memory_use {

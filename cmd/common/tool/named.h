@@ -11,7 +11,6 @@
 #include <sys/stat.h>
 
 #include <limits.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* If these two return false, errno is ENOENT for a missing or different file, and otherwise that of stat(2). */

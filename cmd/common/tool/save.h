@@ -5,8 +5,6 @@
 
 #include <sys/types.h>
 
-#include <stdbool.h>
-
 #define SAVE_DRAFT ".rmq-tools"	/* the name of a file that is not whole yet ends with it */
 
 /*

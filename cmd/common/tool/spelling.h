@@ -3,7 +3,6 @@
 #ifndef SPELLING_H
 #define SPELLING_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /*

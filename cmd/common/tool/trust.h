@@ -13,7 +13,6 @@
 #include <sys/stat.h>
 
 #include <limits.h>
-#include <stdbool.h>
 
 /* Where the links lead that path ends with; nothing need be there.  false: errno tells why. */
 bool	trust_find(const char *path, char real[static PATH_MAX]);

@@ -3,8 +3,6 @@
 #ifndef WORDS_H
 #define WORDS_H
 
-#include <stdbool.h>
-
 bool	  words_are_none(const char *text);
 /* Cuts the text up, in its place.  An array that ends with NULL, to be freed; NULL: no memory. */
 char	**words_split(char *text);

@@ -4,7 +4,6 @@
 #define QUEUE_FINDINGS_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 enum finding_time { FINDING_POSSIBLE, FINDING_NOW };
 

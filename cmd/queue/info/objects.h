@@ -8,7 +8,6 @@
 #define QUEUE_OBJECTS_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 enum { OBJECTS_MAX = 200 };	/* the most objects of each kind that are fetched; others are unknown */
 

@@ -9,7 +9,6 @@
 #define QUEUE_REPORT_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 /* Sets "policy", "operator_policy" (false: none) and "settings", which maps names to a value and its source. */
 void	 info_add_settings(json_t *report, const json_t *row);

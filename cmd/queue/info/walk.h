@@ -6,8 +6,6 @@
 #ifndef QUEUE_WALK_H
 #define QUEUE_WALK_H
 
-#include <stdbool.h>
-
 #include "queue/info/dlx_result.h"
 
 struct walk_key {

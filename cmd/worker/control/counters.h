@@ -3,7 +3,6 @@
 #ifndef COUNTERS_H
 #define COUNTERS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct counters {

@@ -17,7 +17,6 @@
 #ifndef FINISH_H
 #define FINISH_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum finish_mode { FINISH_NEVER, FINISH_WHEN_EMPTY, FINISH_WHEN_DONE };

@@ -8,7 +8,6 @@
 #ifndef HEALTH_H
 #define HEALTH_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

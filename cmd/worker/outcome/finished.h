@@ -19,7 +19,6 @@
 #ifndef FINISHED_H
 #define FINISHED_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -6,7 +6,7 @@
 #include "tool/tool.h"
 #include "worker/output/tag.h"
 
-static _Noreturn void
+[[noreturn]] static void
 fail_for_memory(void)
 {
 	tool_fail(EX_OSERR, "cannot prepare the output: out of memory");

@@ -9,7 +9,6 @@
 #ifndef WORKER_WRITERS_H
 #define WORKER_WRITERS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct writers {

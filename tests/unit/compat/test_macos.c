@@ -36,7 +36,6 @@ fake_fcntl(int fd, int command, int argument)
 #include <stdint.h>
 
 #include <cmocka.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -149,7 +149,7 @@ process_group_is_its_own(void **state)
 }
 
 /* Like the worker, it blocks SIGUSR1.  A long search of PATH widens the time between vfork() and exec. */
-static _Noreturn void
+[[noreturn]] static void
 start_jobs_for_ever(bool in_our_group)
 {
 	char *argv[] = { (char[]){ "true" }, NULL };

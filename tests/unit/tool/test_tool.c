@@ -46,7 +46,7 @@ static const struct tool tool = {
 static char output[4096];
 
 /* A program that says how it understood its arguments. */
-static _Noreturn void
+[[noreturn]] static void
 program(int argc, char *argv[])
 {
 	tool_start(&tool, &argc, &argv);
@@ -233,7 +233,7 @@ version(void **state)
 	assert_memory_equal(output, "emit-log (rmq-tools) ", 21);
 }
 
-static _Noreturn void
+[[noreturn]] static void
 fails(int argc, char *argv[])
 {
 	tool_start(&tool, &argc, &argv);
@@ -251,14 +251,14 @@ messages_are_one_safe_line(void **state)
 	prints("send: one is 1\nsend: cannot send: \\r\\nNOT_FOUND - \"\\\\233\"\n");
 }
 
-static _Noreturn void
+[[noreturn]] static void
 closed_stdout(int argc, char *argv[])
 {
 	close(STDOUT_FILENO);
 	program(argc, argv);
 }
 
-static _Noreturn void
+[[noreturn]] static void
 full_stdout(int argc, char *argv[])
 {
 	dup2(open("/dev/full", O_WRONLY), STDOUT_FILENO);
@@ -279,7 +279,7 @@ output_that_is_lost_is_an_error(void **state)
 	}
 }
 
-static _Noreturn void
+[[noreturn]] static void
 all_closed(int argc, char *argv[])
 {
 	int fd, out = fcntl(STDOUT_FILENO, F_DUPFD, 10);

@@ -12,7 +12,6 @@
 #define STORE_H
 
 #include <limits.h>
-#include <stdbool.h>
 
 #define STORE_NEW "new"
 #define STORE_FAILED "failed"
