@@ -30,7 +30,7 @@ FILENAME ~ /h$/ && /^[a-z]/ && match($0, /[a-z0-9_]+\(/) {
 match($0, /^[a-z][a-z0-9_]*\(/) {
 	name = substr($0, 1, RLENGTH - 1)
 	first = FNR - 1
-	if (type !~ /^static/ && stem(name) !~ "^(main|rmq|" file "|" room ")$" && stem(name) != header[name])
+	if (type !~ /(^| )static / && stem(name) !~ "^(main|rmq|" file "|" room ")$" && stem(name) != header[name])
 		refuse("is not named after its file, its header or its room")
 }
 /^}$/ && FNR - first + 1 > most {

@@ -66,7 +66,8 @@ function_of() { # TYPE NAME LINES
 	echo '}'
 }
 
-plant cmd/common/tool/tasks.c "$(function_of void task_keep 40; function_of void tool_end 5; function_of 'static void' odd 5)"
+plant cmd/common/tool/tasks.c "$(function_of void task_keep 40; function_of void tool_end 5; function_of 'static void' odd 5
+	function_of '[[noreturn]] static void' fail 5)"
 sh "$here/functions.sh" "$tmp" || bad=1
 plant cmd/common/tool/a.c "$(function_of 'static void' odd 41)"
 finds functions.sh 'a.c:2: odd() has 41 lines, more than 40' "$tmp"
