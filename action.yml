@@ -13,10 +13,9 @@ runs:
   using: composite
   steps:
     - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3.2.1
-      if: runner.os == 'Linux'
+      if: runner.os == 'Linux' && env.MAMBA_EXE == '' # an earlier use of that action sets it
       with:
         init-shell: none
-        micromamba-binary-path: ${{ runner.temp }}/rmq-tools/micromamba
     - run: '"$GITHUB_ACTION_PATH/scripts/action" "$TIMEOUT"'
       shell: bash
       env:
