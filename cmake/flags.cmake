@@ -22,7 +22,8 @@ set(oldest_Clang 20)
 set(oldest ${oldest_${CMAKE_C_COMPILER_ID}})
 if(oldest AND CMAKE_C_COMPILER_VERSION VERSION_LESS oldest)
   message(FATAL_ERROR "${CMAKE_C_COMPILER} has version ${CMAKE_C_COMPILER_VERSION}, but the build needs GCC "
-    "${oldest_GNU}, clang ${oldest_Clang} or later. Put one in PATH or CC, and configure again with --fresh.")
+    "${oldest_GNU}, clang ${oldest_Clang} or later. Name one in CC (see docs/install.md), remove "
+    "${CMAKE_BINARY_DIR}/CMakeCache.txt, and repeat your command.")
 endif()
 
 set(CMAKE_C_STANDARD 23)
@@ -88,6 +89,9 @@ function(add_known_link_flags)
     endif()
   endforeach()
 endfunction()
+
+# Debian's tools find debugging symbols by this id, which not every compiler asks for.
+add_known_link_flags(-Wl,--build-id)
 
 # OpenSSL's relocations take more than half a megabyte unless they are packed, which glibc supports since 2.36.
 if(STATIC)
