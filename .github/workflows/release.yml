@@ -60,10 +60,6 @@ jobs:
         with:
           name: dist
           path: dist
-      - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3.2.1
-        with:
-          init-shell: none
-      - run: scripts/github-toolchain gcc cmake
       - run: scripts/release check "$GITHUB_REF_NAME"
 
   publish:

@@ -48,7 +48,6 @@ jobs:
       - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3.2.1
         with:
           init-shell: none
-      - run: scripts/github-toolchain gcc cmake
       - run: scripts/bootstrap git ca-certificates
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -104,7 +103,7 @@ jobs:
       - run: scripts/github-toolchain
       - run: scripts/test --all
 
-  # This image has no digest, because its purpose is the newest compiler, glibc and RabbitMQ.
+  # This image has no digest, because its purpose is the newest glibc and RabbitMQ.
   testing:
     runs-on: ubuntu-24.04
     timeout-minutes: 90

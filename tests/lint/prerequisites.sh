@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: MIT
-# With too old a bash, GCC, CMake or Node.js, the scripts say what they need before they change anything. The versions are simulated.
+# With too old a bash, GCC, CMake or Node.js, the scripts say what they need before they change anything.
+# The versions are simulated.
 
 tmp=$(mktemp -d) || exit 71
 trap 'rm -rf "$tmp"' EXIT
@@ -27,12 +28,12 @@ stand_in() { # COMMAND BODY
 stand_in id 'echo 1000'
 stand_in sudo "echo \"\$*\" >> '$tmp/calls'; [ \"\$1\" != sh ] || cat > /dev/null"
 
-bootstrap() { env -u CC PATH="$tmp:$PATH" scripts/bootstrap missing-package "$@"; }
+bootstrap() { env -u CC PATH="$tmp:$PATH" scripts/bootstrap "$@"; }
 
 stand_in cc 'echo 15'
 stand_in cmake 'echo cmake version 4.3.4'
 stand_in node 'echo v24.21.0'
-refuses 'GCC 15: put 16 or later in PATH (scripts/toolchain' bootstrap
+refuses 'GCC 15: put 16 or later in PATH as cc' bootstrap
 stand_in cc 'echo 16'
 refuses 'CMake 4.3.4: put 4.4 or later' bootstrap
 stand_in cmake 'echo cmake version 4.10.0'
@@ -49,8 +50,14 @@ refuses 'GCC 14.2.0: put 16 or later' env PATH="$tmp:$tmp/bare" scripts/bootstra
 refuses 'micromamba is not in PATH' env PATH="$tmp/bare" scripts/toolchain "$tmp/prefix"
 if grep 'apt-get install' "$tmp/calls"; then exit 1; fi
 
-# Only the tests of Node.js need it, and a named package needs no compiler.
+# Only some tests need Node.js, and neither a broker nor a named package needs a compiler.
 stand_in cc 'echo 16'
-refuses 'installed, but not found: missing-package' bootstrap
+refuses 'installed, but not found:' bootstrap --test=unit_uri missing-package
 stand_in cc 'echo 15'
-refuses 'installed, but not found: missing-package' bootstrap --only
+refuses 'installed, but not found:' bootstrap --broker missing-package
+
+# The demo and the tests do not blame the broker.
+for script in demo test; do
+	refuses 'GCC 15' env -u CC PATH="$tmp:$PATH" BROKER_BACKEND=docker "scripts/$script"
+	case $said in *'no broker'*) echo "$said" >&2; exit 1 ;; esac
+done

@@ -34,7 +34,7 @@ refuses() { # VERSION
 	mkdir -p server/plugins/rabbit-3.10.8
 	run -99 scripts/test
 	rmdir server/plugins/rabbit-3.10.8
-	stand_in scripts/bootstrap 'mkdir server/plugins/rabbit-3.9.13'
+	stand_in scripts/bootstrap 'mkdir -p server/plugins/rabbit-3.9.13'
 	refuses 3.9.13
 }
 
