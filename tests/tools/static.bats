@@ -110,6 +110,12 @@ need_management() {
 	archives=$(grep -o '^/[^(]*\.a' "$BATS_FILE_TMPDIR/link.map" | grep -v /libcurl.a | sort -u)
 	[[ $archives == */libc.a* ]]
 	for archive in $archives; do
+		if [[ $archive == */libgcc*.a ]]; then # the compiler may come from no package
+			[ "${archive%/*}/libgcc.a" -ef "$(gcc -print-libgcc-file-name)" ]
+			version=$(gcc -dumpfullversion)
+			grep -F "\"name\": \"gcc-${version%%.*}\", \"versionInfo\": \"$version\"" list
+			continue
+		fi
 		owner=$(dpkg-query -S "$(realpath "$archive")")
 		grep -F "$(dpkg-query -W -f '"name": "${source:Package}", "versionInfo": "${source:Version}"' "${owner%: *}")" list
 	done
