@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * completion - takes a task from the end of its command to the end of its attempt
+ * completion - takes a task from the end of its job to the end of its attempt
  *
- * In between, the task is in TASK_WRITING, and keeps its slot and its --order-by key.  It waits there first for the
- * last process that has its captured output open, and then until its output has been printed.
+ * In between, the task is in TASK_WRITING, and keeps its slot and its --order-by key.  It waits there until its output
+ * has been printed.
  */
 #ifndef WORKER_COMPLETION_H
 #define WORKER_COMPLETION_H

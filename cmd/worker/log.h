@@ -9,6 +9,5 @@ void	log_open(struct worker *w);	/* exits on failure */
 void	log_close(struct worker *w);
 bool	log_begin(struct task *t, const struct runner_request *request);	/* false: no memory */
 void	log_ended(struct task *t, const struct runner_job *job);
-void	log_extend(struct task *t);	/* its job has lasted until now, beyond the command's exit */
 
 #endif

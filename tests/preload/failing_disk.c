@@ -3,8 +3,8 @@
  * For LD_PRELOAD: imitates a disk or mount that fails.  The program's children are not affected.
  *
  * DISK_CALL    what fails: sync (of a file that is open for writing, so not of an input), dirsync, rename (or link),
- *              close (of a named file that is open for writing), fchmod, ftruncate, or flock (an exclusive one on a
- *              read-only descriptor, as with NFS)
+ *              close (of a named file that is open for writing), fchmod, or flock (an exclusive one on a read-only
+ *              descriptor, as with NFS)
  * DISK_NTH     which of those calls fails, from 1; 0: all
  * DISK_ERRNO   the error's number
  * DISK_MODE    optional: the octal mode that a file has after a failed fchmod
@@ -129,12 +129,6 @@ fchmod(int fd, mode_t mode)
 	if (setting("DISK_MODE") != 0)
 		syscall(SYS_fchmod, fd, setting("DISK_MODE"));
 	return -1;
-}
-
-int
-ftruncate64(int fd, off64_t length)
-{
-	return fails("ftruncate") ? -1 : (int)syscall(SYS_ftruncate, fd, length);
 }
 
 int

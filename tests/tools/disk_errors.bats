@@ -314,14 +314,6 @@ play() { # KIND...
 	[ "$(stat -c %a state)" = 600 ]
 }
 
-@test "a job fails if the worker cannot remove its probe for space from the output, and its retry is forwarded" {
-	break_disk ftruncate "$EIO" 1
-	send -q "$q" m
-	run -0 "${disk[@]}" worker -q "$q" --forward "$q.next" --until-done --attempts 2 --delays 10ms -W 60 -- cat
-	[ "$(receive -q "$q.next" --until-empty -F '%S\n')" = 1 ]
-	[[ $output == *"cannot store its output in '"*"': Input/output error; trying again"* ]]
-}
-
 # The copy is one that copytruncate has just made, so only the inode tells which file was being read.
 @test "a checkpoint resumes after the device number has changed" {
 	for mode in --lines --follow=once; do

@@ -312,7 +312,7 @@ run_halting() { # JOBS OPTION...
 			small) echo 1 ;;
 			big) printf %02000d 0 ;;
 			lines) printf "1\n2\n3\n%02000d\n" 0 ;;
-			huge) truncate -s 129M /dev/stdout ;;
+			huge) head -c 129M /dev/zero ;;
 			fail) exit 1 ;;
 		esac' sh {}
 	statuses+=("$status")

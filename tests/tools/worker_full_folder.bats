@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# Jobs whose output does not fit into the temporary folder, and which ignore their write errors.
+# Jobs whose output does not fit into the temporary folder.
 # shellcheck disable=SC2016,SC2030,SC2031 # words for another shell; each case has its own variables
 # bats file_tags=anybroker
 
@@ -61,65 +61,26 @@ cramped() { on_small_disk size=64k 'TMPDIR=disk worker -W 60 "$@"' -q "$queue" "
 }
 
 @test "a failed job's output does not fill the folder while it waits for its retry" {
-	put 200000 5
-	run -0 cramped --forward "$queue.next" --max-jobs 2 -p 2 --attempts 2 --delays 1 -- \
-		sh -c 'head -c "$(cat)" /dev/zero'
-	[ "$(receive -q "$queue.next" --until-empty -F '%S\n')" = 5 ]
+	put 70001 70000
+	run -0 on_small_disk size=128k 'TMPDIR=disk worker -W 60 "$@"' -q "$queue" --forward "$queue.next" --max-jobs 2 \
+		-p 2 --attempts 2 --delays 1 -- sh -c 'n=$(cat); head -c "$n" /dev/zero; exit $((n % 2))'
+	[ "$(receive -q "$queue.next" --until-empty -F '%S\n')" = 70000 ]
 }
 
-@test "in a full folder, a job that prints nothing succeeds, but not one whose first write fails" {
-	for mode in --collect "--forward=$queue.next"; do
-		put 0 5
-		run -1 on_small_disk size=64k 'head -c 64k /dev/zero >disk/filler; TMPDIR=disk worker -W 60 "$@"' \
-			-q "$queue" "$mode" --until-done --attempts 1 -- ./job
-		[[ $output == *"$full; it goes to '$queue.dead'"* ]]
-		[ "$(receive -q "$queue.dead" --until-empty | xargs)" = 5 ]
+@test "in a full folder, only the jobs fail whose output exceeds 64 KiB" {
+	put 0 65536 65537
+	run -1 on_small_disk size=64k 'head -c 64k /dev/zero >disk/filler; TMPDIR=disk worker -W 60 "$@"' \
+		-q "$queue" --forward "$queue.next" -P 3 --until-done --attempts 1 -- ./job
+	[[ $output == *"$full; it goes to '$queue.dead'"* ]]
+	[ "$(receive -q "$queue.dead" --until-empty | xargs)" = 65537 ]
+	[ "$(receive -q "$queue.next" --until-empty -F '%S\n')" = 65536 ]
+}
+
+@test "a job that would write for ever loses its pipe, and the folder is blamed whatever its status" {
+	for job in 'exec yes' 'yes; exit 65'; do
+		put a
+		run -1 --separate-stderr cramped --collect --until-done --attempts 1 -- sh -c "$job"
+		[ "$output" = '' ]
+		[[ $stderr == *"$full; it goes to '$queue.dead'"* ]]
 	done
-}
-
-# The first job fills the folder.  The second writes then, and ends only when the first one's file is gone.
-write_overlapping_jobs() {
-	cat >overlap <<-'END'
-		#!/bin/sh
-		await() { until "$@"; do sleep 0.02; done; }
-		has_room() { (echo >disk/spare) 2>/dev/null; }
-		case $1 in
-		runaway) head -c 200000 /dev/zero; touch filled; await test -e tried ;;
-		early) await test -e filled; echo lost; touch tried; await has_room ;;
-		late) await test -e tried; await has_room; echo whole ;;
-		esac 2>/dev/null
-		exit 0
-	END
-	chmod +x overlap
-}
-
-@test "a cut output fails its job even if another job's end has made room, but a job that writes later succeeds" {
-	write_overlapping_jobs
-	put runaway early late
-	run -1 cramped --forward "$queue.next" -P 3 --until-done --attempts 1 -I {} -- ./overlap {}
-	[[ $output == *"(argument 'early'): $full"* ]]
-	[ "$(receive -q "$queue.dead" --until-empty | sort | xargs)" = 'early runaway' ]
-	[ "$(receive -q "$queue.next" --until-empty | xargs)" = whole ]
-}
-
-# Runs words of bash, for which ./overlay is an overlayfs that holds 64 KiB of ./disk.
-on_small_overlay() { # WORDS [ARG...]
-	mkdir -p lower overlay
-	on_small_disk size=64k 'mkdir disk/upper disk/work &&
-		mount -t overlay -o lowerdir=lower,upperdir=disk/upper,workdir=disk/work overlay overlay || exit 99
-		'"$1" "${@:2}"
-}
-
-@test "on overlayfs too, a full folder fails only the jobs that have tried to write" {
-	on_small_overlay true 2>/dev/null || skip "cannot mount an overlayfs"
-	write_overlapping_jobs
-	put runaway early late
-	run -1 on_small_overlay 'TMPDIR=overlay worker -W 60 "$@"' \
-		-q "$queue" --forward "$queue.next" -P 3 --until-done --attempts 1 -I {} -- ./overlap {}
-	[ "$(receive -q "$queue.dead" --until-empty | sort | xargs)" = 'early runaway' ]
-	[ "$(receive -q "$queue.next" --until-empty | xargs)" = whole ]
-	put 0 5
-	run -1 on_small_overlay 'head -c 64k /dev/zero >disk/filler; TMPDIR=overlay worker -W 60 "$@"' \
-		-q "$queue" --collect --until-done --attempts 1 -- ./job
-	[ "$(receive -q "$queue.dead" --until-empty | xargs)" = 5 ]
 }

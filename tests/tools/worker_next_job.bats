@@ -29,7 +29,7 @@ headers() { # QUEUE NAME...
 @test "after a batch's output was refused, each of its messages dies for its own reason" {
 	put a b
 	run -1 worker -q "$queue" --until-done --attempts 1 --batch 2,60 --forward "$queue.next" -- \
-		sh -c '[ "$(wc -l)" -gt 1 ] || { echo alone >&2; exit 1; }; truncate -s 129M /dev/stdout'
+		sh -c '[ "$(wc -l)" -gt 1 ] || { echo alone >&2; exit 1; }; head -c 129M /dev/zero'
 	for _ in a b; do
 		[ "$(headers "$queue.dead" x-dead-reason x-last-exit x-last-error)" = 'attempts|1|alone|' ]
 	done

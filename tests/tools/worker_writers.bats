@@ -12,14 +12,12 @@ setup_file() { new_vhost; }
 teardown() { teardown_case; }
 
 setup() {
-	[ "$(uname)" = Linux ] || skip 'only Linux tells whether a file has a writer'
 	setup_case
 	next=$queue.next
 	write_waiters
 }
 
-gave_up="a background process keeps its output open, so only what was written before the command's exit is used; \
-to wait for all of it, run the job's commands as 'set -o pipefail; { ...; } | tee log'; \
+held="its command has exited, but a background process keeps its output open; \
 detach a daemon with '( task ) >/dev/null 2>&1 &'"
 through_tee=(bash -c 'exec > >(tee -a log); cat')
 
@@ -30,7 +28,7 @@ forwards_through_tee() { # JOBS
 	seq "$1" | work-publish -q "$queue" -l
 	declare_queue "$next"
 	run -0 stage -P 8 -W 300 -- "${through_tee[@]}"
-	[[ $output != *"$gave_up"* ]]
+	[[ $output != *"$held"* ]]
 	receive -q "$next" --until-empty | sort -n | cmp - <(seq "$1")
 }
 
@@ -42,9 +40,8 @@ forwards_through_tee() { # JOBS
 	[ "$(bodies)" = 'a b' ]
 }
 
-@test "jobs that log through tee give whole results, also if the temporary folder is unusable" {
+@test "jobs that log through tee give whole results" {
 	forwards_through_tee 40
-	TMPDIR=missing forwards_through_tee 40
 }
 
 # bats test_tags=slow
@@ -54,22 +51,22 @@ forwards_through_tee() { # JOBS
 }
 
 # bats test_tags=timing
-@test "real programs give --collect the output of a pipe, except where the manual says otherwise" {
+@test "real programs give --collect the output of a pipe" {
 	"$tests/tools/writers.py" "$queue" collect
 }
 
 # bats test_tags=timing
-@test "real programs give --reply the output of a pipe, except where the manual says otherwise" {
+@test "real programs give --reply the output of a pipe" {
 	"$tests/tools/writers.py" "$queue" reply
 }
 
 # bats test_tags=timing
-@test "real programs give --forward the output of a pipe, except where the manual says otherwise" {
+@test "real programs give --forward the output of a pipe" {
 	"$tests/tools/writers.py" "$queue" forward
 }
 
 # bats test_tags=timing
-@test "real programs give --forward-lines the output of a pipe, except where the manual says otherwise" {
+@test "real programs give --forward-lines the output of a pipe" {
 	"$tests/tools/writers.py" "$queue" forward-lines
 }
 
@@ -96,78 +93,104 @@ forwards_through_tee() { # JOBS
 @test "a forwarding job that fails, and any job that is terminated, is not awaited" {
 	put a
 	run -1 stage -c 1 --attempts 1 -- sh -c './linger 2>&- & exit 3'
-	[[ $output != *"$gave_up"* ]]
+	[[ $output != *"$held"* ]]
 	put b
 	run -1 worker -q "$queue" -c 1 -W 60 --attempts 1 --collect --job-timeout 200ms -- \
 		sh -c 'trap "exit 0" TERM; setsid ./linger 2>&- & wait'
-	[[ $output == *'did not end within'* && $output != *"$gave_up"* ]]
+	[[ $output == *'did not end within'* && $output != *"$held"* ]]
 }
 
-@test "giving up warns once, signals nothing, and a redirected child causes no warning" {
-	put a b
-	run -0 stage -P 2 -- sh -c 'cat; echo; (./linger; echo survived >>log) 2>&- &'
-	[ "$(grep -cF "$gave_up" <<<"$output")" = 1 ]
-	[[ $output != *'not forwarding'* ]]
-	[ "$(bodies | tr ' ' '\n' | sort | xargs)" = 'a b' ]
-	put c
-	run -0 stage -- sh -c 'cat; ( ./linger ) >/dev/null 2>&1 &'
-	[ "$output $(bodies)" = ' c' ]
+@test "the background process of a failed forwarding job can still write" {
+	put a
+	spawn w worker -q "$queue" --forward "$next" --attempts 1 -- \
+		sh -c '(./linger; head -c 2M /dev/zero && echo survived >>log) & exit 3'
+	await 10 holds 1 "$queue.dead"
 	touch go
-	await 10 has_run 2
+	await 10 has_run 1
+	stop_worker
+	[ "$(depth "$next")" = 0 ]
 }
 
-# bats test_tags=timing
-@test "each forwarded job whose later bytes are dropped is named" {
-	for id in m1 m2; do work-publish -q "$queue" --message-id "$id" "$id"; done
-	run -0 stage -P 2 -- sh -c 'cat; (./reaped $$; sleep 0.2; echo late; ./linger) 2>&- &'
-	for id in m1 m2; do
-		[[ $output == *"'$id': not forwarding 5 bytes written after the command's exit"* ]]
-	done
-	[ "$(receive -q "$next" --until-empty | sort | xargs)" = 'm1 m2' ]
-}
-
-# bats test_tags=slow,timing
-@test "a child that never stops writing is given up after ten seconds" {
-	put early
+# bats test_tags=slow
+@test "a daemon holds its job, and is named once after five seconds" {
+	work-publish -q "$queue" --message-id m1 a
+	declare_queue "$next"
 	SECONDS=0
-	run -0 stage -- sh -c 'cat; (./reaped $$; sleep 0.2; while [ -e linger ] && [ ! -e go ]; do
-		echo tick; sleep 0.1; done) 2>&- &'
-	[ "$SECONDS" -ge 9 ]
-	[[ $output == *"$gave_up"*'not forwarding'* ]]
-	[ "$(bodies)" = early ]
+	spawn w worker -q "$queue" --forward "$next" -c 1 -- sh -c 'cat; (./linger; echo b) &'
+	await_log 'background process' w.err
+	[ "$SECONDS" -ge 5 ]
+	sleeps "$w_pid"
+	[ "$(depth "$next")" = 0 ]
+	touch go
+	expect_status 0 w
+	[ "$(<w.err)" = "worker: message 'm1': $held" ]
+	[ "$(bodies)" = ab ]
+}
+
+@test "a daemon that is detached as the warning says does not hold its job, and survives" {
+	local advice=${held#*with \'}
+	advice=${advice%\'}
+	put a
+	declare_queue "$next"
+	run -0 stage -- sh -c "cat; ${advice/task/./linger; echo survived >>log}"
+	[ "$output, $(bodies)" = ', a' ]
+	touch go
+	await 10 has_run 1
 }
 
 # bats test_tags=timing
-@test "the wait keeps the slot and the key, counts in the job log, and is not limited by --job-timeout" {
-	local job=(sh -c 'body=$(cat); echo "start $body" >>log; (sleep 1.3; echo "end $body" >>log; echo "$body") &')
+@test "--job-timeout ends a job that a daemon holds, with its process group, and forwards nothing" {
+	local daemon
+	for daemon in './linger' 'setsid ./linger' "sh -c 'trap \"\" TERM; exec ./linger'"; do
+		put a
+		run -1 stage --attempts 1 --job-timeout 1 --kill-after 200ms -- sh -c "cat; $daemon & echo \$! >pid"
+		[[ $output == *"$held"*"did not end within 1 s; it goes to '$queue.dead'"* ]]
+		if [[ $daemon == setsid* ]]; then kill "$(<pid)"; else await_end "$(<pid)"; fi
+	done
+	[ "$(depth "$queue.dead") $(depth "$next")" = '3 0' ]
+}
+
+# bats test_tags=timing
+@test "at --job-timeout, a background process has the time of --kill-after" {
+	put a
+	run -1 --separate-stderr worker -q "$queue" -c 1 --collect --job-timeout 1 --kill-after 60 -- \
+		sh -c '(trap "sleep 0.2; echo cleaned up; exit" TERM; ./linger) &'
+	[ "$output" = 'cleaned up' ]
+}
+
+# bats test_tags=timing
+@test "the wait keeps the slot and the key, and counts in the job log" {
+	local job=(sh -c 'body=$(cat); echo "start $body" >>log; (sleep 0.5; echo "end $body" >>log; echo "$body") &')
 	put a b
-	run -0 stage --job-timeout 1 --joblog jobs -- "${job[@]}"
+	run -0 stage --joblog jobs -- "${job[@]}"
 	[ "$(bodies), $(xargs <log)" = 'a b, start a end a start b end b' ]
-	[ "$(awk 'NR > 1 && $4 >= 1.3' jobs | wc -l)" = 2 ]
+	[ "$(awk 'NR > 1 && $4 >= 0.5' jobs | wc -l)" = 2 ]
 	: >log
 	put c d
 	run -0 stage -P 2 --order-by routing-key -- "${job[@]}"
 	[ "$(bodies), $(xargs <log)" = 'c d, start c end c start d end d' ]
 }
 
-# bats test_tags=timing
-@test "a stop shortens the wait, so that the job is acknowledged within --grace" {
+@test "after --grace, a stop terminates a job that a daemon holds, and requeues its message" {
 	put a
-	spawn w worker -q "$queue" --forward "$next" --grace 3 -- sh -c '(./reaped $$; echo >>log; ./linger) &'
+	spawn w worker -q "$queue" --forward "$next" --grace 200ms -- \
+		sh -c 'cat; (./reaped $$; echo >>log; ./linger) & echo $! >pid'
 	await 10 has_run 1
 	kill -TERM "$w_pid"
-	strictly expect_status 0 w 5
-	grep -qF "$gave_up" w.err
-	[ "$(depth "$queue")" = 0 ]
+	expect_status 75 w
+	await_end "$(<pid)"
+	await_depth 10 1 "$queue"
+	[ "$(depth "$next")" = 0 ]
 }
 
-# bats test_tags=timing
-@test "a stop still forwards what a writer adds two seconds later" {
+@test "a stop still forwards what a writer adds within --grace" {
 	put a
-	spawn w worker -q "$queue" --forward "$next" -- sh -c '(./reaped $$; echo >>log; ./linger; sleep 2; echo late) &'
+	spawn w worker -q "$queue" --forward "$next" --grace 600 -- sh -c '(./reaped $$; echo >>log; ./linger; echo late) &'
 	await 10 has_run 1
+	kill -TERM "$w_pid"
+	await_consumers 10 0 "$queue"
 	touch go
-	stop_worker
+	expect_status 0 w
 	[ "$(bodies)" = late ]
 }
 
@@ -184,70 +207,25 @@ forwards_through_tee() { # JOBS
 	[ "$(bodies), $(wc -l <log), $(depth "$queue")" = 'result, 1, 0' ]
 }
 
-@test "a terminal gets one hint if jobs open their output again, and none after the remedy" {
-	local words="a job has opened its captured output again, as /dev/stdout, where '>' erases what it has written \
-before; if it does that, run it as bash -o pipefail -c './job | cat'"
-	local command="worker -q $queue --forward $next --until-empty -W 60 --"
-	printf '#!/bin/sh\necho one >/dev/stdout; echo two >/dev/stdout\n' >job
-	chmod +x job
-	put a b
-	run -0 on_terminal "$command ./job"
-	[ "$(grep -cF "$words" <<<"$output") $(bodies)" = '1 two two' ]
-	put a b
-	run -0 on_terminal "$command ${words#*run it as }"
-	[[ $output != *'output again'* ]]
-	[ "$(bodies)" = 'one two one two' ]
+@test "Node.js loses nothing at process.exit() if its output is below 1 MiB" {
+	[ "$(uname)" = Linux ] || skip 'only Linux enlarges pipes'
 	put a
-	run -0 stage -- ./job
-	[ "$output" = '' ]
+	run -0 stage -- node -e 'console.log("x".repeat(999999)); process.exit(0)'
+	[ "$(receive -q "$next" --until-empty -F '%S\n')" = 1000000 ]
 }
 
-without_leases() { # COMMAND...
-	[ -e no_leases.so ] || "${CC:-cc}" -D_GNU_SOURCE -shared -fPIC -o no_leases.so "$tests/preload/no_leases.c" -ldl
-	ASAN_OPTIONS=${ASAN_OPTIONS:-}:verify_asan_link_order=0 LD_PRELOAD=$PWD/no_leases.so "$@"
-}
-
-@test "on a file system without leases, the output is read at the command's exit" {
-	put a
-	declare_queue "$next"
-	run -0 without_leases stage -- sh -c 'cat; ./linger 2>&- &'
-	[ "$output, $(bodies)" = ', a' ]
-}
-
-unseen_writer="what a background process writes after the command's exit can be lost, as '.' has no file leases; \
-run the job's commands as 'set -o pipefail; { ...; } | tee log'"
-
-@test "without leases, a job that leaves its output to a slow background process causes one warning" {
-	declare_queue "$next"
-	put a b
-	TMPDIR=. run -0 without_leases stage -- bash -c 'exec > >(exec 2>&-; ./linger; tee -a log); cat'
-	[[ $output == "worker: warning: message '"*"': $unseen_writer" ]]
-	[ "${#lines[@]} $(depth "$next")" = '1 0' ]
-	put a b
-	local advice=${unseen_writer##* as \'}
-	advice=${advice%\'}
-	run -0 without_leases stage -- bash -c "${advice/.../cat; echo}"
-	[ "$output, $(bodies)" = ', a b' ]
-	put c
-	run -1 without_leases stage --attempts 1 -- bash -c "${advice/.../echo partial; false}"
-	[ "$(depth "$next") $(depth "$queue.dead")" = '0 1' ]
-}
-
-# bats test_tags=timing
-@test "without leases, an output that comes just after the exit is forwarded, with that warning" {
-	declare_queue "$next"
-	put a
-	TMPDIR=. run -0 without_leases stage -- sh -c 'body=$(cat); (./reaped $$; sleep 0.1; echo "$body") &'
-	[[ $output == *"$unseen_writer" ]]
-	[ "$(bodies)" = a ]
-}
-
-# bats test_tags=timing
-@test "without leases, a filter that forwards nothing causes no warning, even if a helper ends after it" {
-	declare_queue "$next"
-	put a b
-	run -0 without_leases stage -- bash -c 'exec 2> >(exec >&2; cat; sleep 0.1); sed /a/d'
-	[ "$output, $(bodies)" = ', b' ]
+# Each job keeps a file, and the pipes of its output and its errors, until all have started.
+@test "-P 300 --collect works with 1,024 descriptors" {
+	seq 300 | work-publish -q "$queue" -l
+	mkfifo barrier
+	exec 7<>barrier
+	spawn w bash -c 'ulimit -n 1024 && exec worker "$@"' - -q "$queue" -P 300 -c 300 --attempts 1 --collect -- \
+		sh -c 'head -c 140000 /dev/zero; echo >>log; read -r _ <barrier'
+	await 60 has_run 300
+	printf '\n%.0s' {1..300} >&7
+	expect_status 0 w
+	exec 7<&-
+	[ "$(wc -c <w.out)" = 42000000 ]
 }
 
 # bats test_tags=timing

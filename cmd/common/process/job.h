@@ -46,7 +46,7 @@ struct job {
 void	job_setup(void);
 void	job_isolate(void);	/* the same, but standard output stays as it is */
 
-/* For output that is read when its command has ended; not inherited; -1: see errno. */
+/* For the input of a command; not inherited; -1: see errno. */
 int	job_nameless_file(void);
 bool	job_write_input(int fd, struct rmq_bytes body, size_t offset);	/* to such a file; false: see errno */
 
@@ -57,8 +57,8 @@ pid_t	job_ended(int *status);		/* one that has, does not wait; 0: none; the stat
 pid_t	job_find_stopped(pid_t pid);	/* this process or a descendant, if a signal has stopped it; else 0 */
 bool	job_succeeded(int status);
 void	job_describe(int status, char *text, size_t size);	/* "exit status 3", "signal 9 (Killed)" */
-void	job_adopt_orphans(void);	/* job_ended() then reaps them too; only on Linux */
-bool	job_group_exists(pid_t pid);	/* the process group of this job still has a member */
 void	job_kill(pid_t, int sig);	/* the whole process group */
+/* The same for what is left of the group after the job was reaped.  Returns false if nothing is. */
+bool	job_kill_rest(pid_t pid, int sig);
 
 #endif

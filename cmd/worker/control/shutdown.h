@@ -75,7 +75,6 @@ struct shutdown_verdict shutdown_verdict(const struct shutdown *s, const struct 
 bool	shutdown_has(const struct shutdown *s, enum shutdown_reason reason);
 /* True if the reason is a signal, an error or the fleet, and not just a limit or an empty queue. */
 bool	shutdown_is_urgent(const struct shutdown *s);
-int64_t	shutdown_grace_left_ms(const struct shutdown *s, int64_t now);	/* until jobs are terminated */
 
 static inline bool
 shutdown_requested(const struct shutdown *s)

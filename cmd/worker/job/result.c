@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "worker/job/result.h"
-#include "worker/output/temp_file.h"
+#include "worker/output/captured.h"
 
 struct result
 result_of_wait(int wait_status, enum result_reason reason)
@@ -40,7 +40,7 @@ result_explain(struct result result, int64_t timeout_ms, char *text, size_t size
 	if (result.reason == REASON_NONE || result.reason == REASON_OUTPUT_LIMIT || result.reason == REASON_PARAMETER)
 		snprintf(text, size, "%s", how);
 	else if (result.reason == REASON_OUTPUT_CUT)
-		snprintf(text, size, "cannot store its output in '%.200s': %s", temp_file_folder(),
+		snprintf(text, size, "cannot store its output in '%.200s': %s", captured_folder(),
 		    strerror(result.error));
 	else if (result.reason == REASON_NO_ANSWER)
 		snprintf(text, size, "handler ended with %s without answering", how);

@@ -14,6 +14,8 @@
 
 /* All that a pipe holds, so that a read splits no write which another command's could get into. */
 enum { CHUNK = 64 * 1024 };
+/* Linux shrinks a user's new pipes once they can hold 64 MiB in all, so only some are enlarged. */
+enum { LARGE_PIPE = 1024 * 1024, MAX_LARGE_PIPES = 32 };
 
 void
 pipe_close(struct command_pipe *s)
@@ -82,11 +84,50 @@ pipe_open(struct pipes *pipes, struct output *to, const char *tag, int *fd)
 	return s;
 }
 
+/* Node.js drops at process.exit() what a full pipe has not taken. */
+static void
+enlarge([[maybe_unused]] const struct pipes *pipes, [[maybe_unused]] struct command_pipe *s)
+{
+#ifdef F_SETPIPE_SZ
+	size_t others = 0;
+
+	for (const struct command_pipe *other = pipes->first; other != NULL; other = other->next)
+		others += other->enlarged && other->fd != -1;
+	s->enlarged = others < MAX_LARGE_PIPES && fcntl(s->fd, F_SETPIPE_SZ, LARGE_PIPE) != -1;
+#endif
+}
+
+struct command_pipe *
+pipe_open_capturing(struct pipes *pipes, struct captured *captured, int *fd)
+{
+	struct command_pipe *s = pipe_open(pipes, NULL, NULL, fd);
+
+	if (s != NULL) {
+		s->captured = captured;
+		enlarge(pipes, s);
+	}
+	return s;
+}
+
+static bool
+is_capturing(const struct command_pipe *s)
+{
+	return s->lines.to == NULL;
+}
+
 /* What cannot be written at all is dropped. */
 static bool
 takes_more(const struct command_pipe *s)
 {
-	return s->fd != -1 && (s->lines.to->error != 0 || !output_full(s->lines.to));
+	return s->fd != -1 && (is_capturing(s) || s->lines.to->error != 0 || !output_full(s->lines.to));
+}
+
+static void
+capture(struct command_pipe *s, const char *data, size_t len)
+{
+	s->received += len;
+	if (s->captured != NULL && !captured_add(s->captured, data, len))
+		pipe_close(s);
 }
 
 static void
@@ -112,8 +153,11 @@ take(struct command_pipe *s)
 	if (n == -1 && errno == EINTR)
 		return true;
 	if (n > 0) {
-		pass_on(s, chunk, (size_t)n);
-		return true;
+		if (is_capturing(s))
+			capture(s, chunk, (size_t)n);
+		else
+			pass_on(s, chunk, (size_t)n);
+		return s->fd != -1;
 	}
 	s->left = 0;
 	if (n == 0) {
@@ -159,6 +203,7 @@ void
 pipe_release(struct command_pipe *s)
 {
 	s->wanted = false;
+	s->captured = NULL;
 }
 
 static bool
@@ -193,6 +238,16 @@ pipes_poll(struct pipes *pipes, size_t before)
 	return pipes->fds;
 }
 
+/* A capturing pipe is emptied, but a fast writer must not keep the loop from its other work. */
+static void
+take_ready(struct command_pipe *s)
+{
+	int chunks = is_capturing(s) ? LARGE_PIPE / CHUNK : 1;
+
+	while (chunks-- > 0 && take(s))
+		continue;
+}
+
 void
 pipes_read(struct pipes *pipes, size_t before)
 {
@@ -201,7 +256,7 @@ pipes_read(struct pipes *pipes, size_t before)
 
 	for (s = pipes->first; s != NULL; s = s->next, p++)
 		if (p->fd != -1 && p->revents != 0 && takes_more(s))
-			take(s);
+			take_ready(s);
 }
 
 bool

@@ -7,12 +7,15 @@
  * KiB of it is kept.  When our output takes no more, nothing is read, so that
  * a command waits and not the worker.  A pipe that a child in the background
  * still holds is read until its end.
+ *
+ * A capturing pipe leads to a struct captured instead.  It is closed as soon as that fails or is too long.
  */
 #ifndef PIPES_H
 #define PIPES_H
 
 #include <poll.h>
 
+#include "worker/output/captured.h"
 #include "worker/output/lines.h"
 #include "worker/output/tail.h"
 
@@ -23,8 +26,10 @@ struct command_pipe {
 	bool		 draining;	/* the command has ended ... */
 	size_t		 left;		/* ... and had written so much that is not passed on yet */
 	uint64_t	 received;	/* bytes */
-	struct lines	 lines;
+	struct lines	 lines;		/* has no output in a capturing pipe */
 	struct tail	 tail;
+	struct captured	*captured;	/* of a capturing pipe, until it is released; later bytes are dropped */
+	bool		 enlarged;
 };
 
 /* All zero is none. */
@@ -37,6 +42,7 @@ struct pipes {
 void	pipes_free(struct pipes *);
 /* A new one, and the end to write to, which is the command's; NULL: no memory or no descriptors, see errno. */
 struct command_pipe *pipe_open(struct pipes *, struct output *to, const char *tag, int *fd);
+struct command_pipe *pipe_open_capturing(struct pipes *pipes, struct captured *captured, int *fd);	/* likewise */
 /* Its command has ended: passes on what is there without waiting; true: all that the command itself wrote. */
 bool	pipe_drained(struct command_pipe *);
 /* Passes on all that the pipe holds now, even if our output is full. */

@@ -19,10 +19,10 @@ struct printout {
 	struct printer		*printer;
 	void			*owner;
 	struct command_pipe	*pipe;		/* its source is one of these two; a handler's job has neither */
-	const struct stdout_file *file;
+	const struct captured	*captured;
 	uint64_t		 end;		/* for a handler's job: the size of the output when it ended */
-	struct lines		 lines;		/* adds the tags to the file */
-	int64_t			 offset;	/* how much of the file has been added to the output */
+	struct lines		 lines;		/* adds the tags to `captured' */
+	int64_t			 offset;	/* how much of `captured' has been added to the output */
 	uint64_t		 cookie;	/* marks its end in the output; 0: it has not all been added */
 	bool			 cut_off;	/* its pipe was closed early */
 };
@@ -108,7 +108,7 @@ printer_add_pipe(struct printer *p, void *owner, const char *tag, int *writer)
 }
 
 struct printout *
-printer_add_file(struct printer *p, void *owner, const char *tag, const struct stdout_file *file)
+printer_add_captured(struct printer *p, void *owner, const char *tag, const struct captured *captured)
 {
 	struct printout *job = printout_new(p, owner);
 
@@ -116,7 +116,7 @@ printer_add_file(struct printer *p, void *owner, const char *tag, const struct s
 		printer_remove(job);
 		return NULL;
 	}
-	job->file = file;
+	job->captured = captured;
 	return job;
 }
 
@@ -137,7 +137,7 @@ printer_job_size(const struct printout *job)
 {
 	if (is_request(job))
 		return -1;
-	return job->pipe != NULL ? (int64_t)job->pipe->received : stdout_files_size(job->file);
+	return (int64_t)(job->pipe != NULL ? job->pipe->received : job->captured->size);
 }
 
 static bool
@@ -163,15 +163,15 @@ mark_end(struct printout *job)
 	output_end(&job->printer->out, job->cookie);
 }
 
-/* Adds as much of a file as the output takes.  Tags make a chunk longer, so each is written before the next. */
+/* Adds as much as the output takes.  Tags make a chunk longer, so each is written before the next. */
 static void
-add_file(struct printout *job)
+add_captured(struct printout *job)
 {
 	struct output *out = &job->printer->out;
 	char chunk[CHUNK];
 
 	for (int i = 0; i < CHUNKS_PER_TURN && !output_full(out); i++) {
-		ssize_t n = stdout_files_read(job->file, chunk, sizeof chunk, job->offset);
+		ssize_t n = captured_read(job->captured, chunk, sizeof chunk, job->offset);
 
 		if (n == -1) {
 			output_fail(out, errno);
@@ -195,14 +195,14 @@ drain_pipe(struct printout *job)
 		mark_end(job);
 }
 
-/* Returns the file that is being added to the output, or is next. */
+/* Returns the captured output that is being added to ours, or is next. */
 static struct printout *
-current_file(const struct printer *p)
+current_captured(const struct printer *p)
 {
 	struct printout *job;
 
 	TAILQ_FOREACH(job, &p->ended, link)
-		if (job->file != NULL && job->cookie == 0)
+		if (job->captured != NULL && job->cookie == 0)
 			return job;
 	return NULL;
 }
@@ -283,8 +283,8 @@ add_printouts(struct printer *p)
 	TAILQ_FOREACH(job, &p->ended, link)
 		if (job->pipe != NULL)
 			drain_pipe(job);
-	while (!output_full(&p->out) && (job = current_file(p)) != NULL) {
-		add_file(job);
+	while (!output_full(&p->out) && (job = current_captured(p)) != NULL) {
+		add_captured(job);
 		if (job->cookie == 0)
 			break;
 	}
@@ -376,7 +376,7 @@ printer_prepare(struct printer *p, size_t before, size_t *nfds)
 	own[FD_OUT] = own[FD_ERR] = (struct pollfd){ .fd = -1 };
 	if (watches_output(p)) {
 		own[FD_OUT].fd = p->out.fd;
-		own[FD_OUT].events = current_file(p) != NULL ? POLLOUT : output_events(&p->out);
+		own[FD_OUT].events = current_captured(p) != NULL ? POLLOUT : output_events(&p->out);
 	}
 	if (p->err.error == 0)
 		own[FD_ERR] = (struct pollfd){ .fd = p->err.fd, .events = output_events(&p->err) };

@@ -3,7 +3,7 @@
  * printer - writes what jobs have written to the worker's standard output and error
  *
  * A printout is the standard output of one job on its way.  It comes from a pipe, line by line, or from a captured
- * file, in one piece once that is complete.  It must be written, and read if standard output is a pipe, before its
+ * output, in one piece once that is complete.  It must be written, and read if standard output is a pipe, before its
  * message is settled.  If standard output cannot be written, the printouts are lost, and the worker stops.
  *
  * Resident handlers share their pipes among jobs.  The printout of such a job is all that the output has been given
@@ -18,7 +18,6 @@
 
 #include "worker/control/shutdown.h"
 #include "worker/output/pipes.h"
-#include "worker/output/stdout_files.h"
 
 enum printer_mode {
 	PRINT_NOTHING,	/* the worker leaves its standard output to the commands */
@@ -53,11 +52,11 @@ void	printer_chat(struct printer *printer, const char *line);	/* does nothing wi
 
 /*
  * These begin a printout, with `tag' before each line unless that is NULL.  They return NULL and set errno on failure.
- * `writer' is set to the command's end of the pipe, which the caller closes.  The file must outlive its printout.
+ * `writer' is set to the command's end of the pipe, which the caller closes.  `captured' must outlive its printout.
  */
 struct printout *printer_add_pipe(struct printer *printer, void *owner, const char *tag, int *writer);
-struct printout *printer_add_file(struct printer *printer, void *owner, const char *tag,
-	    const struct stdout_file *file);
+struct printout *printer_add_captured(struct printer *printer, void *owner, const char *tag,
+	    const struct captured *captured);
 struct printout *printer_add_request(struct printer *printer, void *owner);	/* for PRINT_HANDLERS */
 /* Call when a job has ended.  Returns true if its owner must wait for printer_next_finished(). */
 bool	printer_job_ended(struct printout *printout);

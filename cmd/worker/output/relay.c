@@ -6,7 +6,7 @@
 static void
 restart(struct relay *r, int64_t now)
 {
-	writers_begin(&r->writers, true, (int64_t)r->printer->out.added, now);
+	writers_begin(&r->writers, (int64_t)r->printer->out.added, now);
 }
 
 void

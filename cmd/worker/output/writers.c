@@ -5,8 +5,7 @@
 #include "worker/output/writers.h"
 
 enum {
-	WAIT_MS = 1000,
-	FORWARD_WAIT_MS = 10 * 1000,
+	WAIT_MS = 10 * 1000,
 	STOP_WAIT_MS = 5000,	/* `docker stop' kills after ten seconds */
 	QUIET_MS = 1000,	/* an output that has not changed for so long counts as complete, unless it is empty */
 	MAX_INTERVAL_MS = 50
@@ -22,10 +21,10 @@ schedule_check(struct writers *w, int64_t now)
 }
 
 void
-writers_begin(struct writers *w, bool forwards, int64_t size, int64_t now)
+writers_begin(struct writers *w, int64_t size, int64_t now)
 {
-	*w = (struct writers){ .exited_at = now, .size_at_exit = size, .changed_at = now, .size = size };
-	w->deadline = now + (forwards ? FORWARD_WAIT_MS : WAIT_MS);
+	*w = (struct writers){ .exited_at = now, .changed_at = now, .size = size };
+	w->deadline = now + WAIT_MS;
 	schedule_check(w, now);
 }
 

@@ -17,7 +17,6 @@ struct runner_ops {
 
 	/* The remaining operations may be NULL. */
 	void	(*exited)(struct runner *r, pid_t pid, int wait_status);
-	void	(*kill)(struct runner *r, const void *owner, enum result_reason reason);
 	bool	(*has_room)(struct runner *r);
 	int64_t	(*ready_at)(struct runner *r);
 	void	(*recall)(struct runner *r);
