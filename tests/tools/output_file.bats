@@ -142,10 +142,16 @@ sys.exit(subprocess.call(sys.argv[3:], **{sys.argv[2]: theirs}))'
 	job=(worker -q "$queue" --attempts 1 -c 2 sh -c 'exit 141')
 	put one two
 	for stream in stdout stderr; do
-		run -1 /usr/bin/python3 -c "$hung_up" terminal $stream "${job[@]}"
+		run /usr/bin/python3 -c "$hung_up" terminal $stream "${job[@]}"
 		[[ $output != *reader* ]]
 		# The jobs inherit only standard output, so only its hangup spares their attempts.
-		if [ $stream = stdout ]; then await_depth 10 2 "$queue"; else await_depth 10 2 "$queue.dead"; fi
+		if [ $stream = stdout ]; then
+			[ "$status" -eq 74 ]
+			await_depth 10 2 "$queue"
+		else
+			[ "$status" -eq 1 ]
+			await_depth 10 2 "$queue.dead"
+		fi
 	done
 	put one
 	run -74 /usr/bin/python3 -c "$hung_up" socket stdout "${job[@]}"

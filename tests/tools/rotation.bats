@@ -271,10 +271,55 @@ without_reader() { # WORDS
 	run -74 without_reader "-c 1 sh -c 'echo ok >&2' 2>&7"
 }
 
-@test "other failures count, with one warning, and so does a SIGPIPE of the job's own" {
-	put a b c
-	run -1 without_reader '--attempts 1 -c 2 false >&7'
-	[ "$(grep -c 'warning: the reader of standard output has exited, which may be why jobs fail' <<<"$output")" = 1 ]
-	run -1 worker -q "$queue" --attempts 1 -c 1 sh -c 'exit 141'
+@test "under head, jobs that ignore SIGPIPE are not dead-lettered" {
+	seq 12 | send -q "$queue" -l
+	worker --setup -q "$queue" --attempts 1
+	job='import os, sys, time
+n = int(sys.stdin.read())
+while n > 2 and not os.path.exists("gone"): time.sleep(0.02)
+print(n)'
+	run -74 --separate-stderr bash -o pipefail -c 'worker "$@" | { head -n 2; exec <&-; touch gone; }' - \
+		-q "$queue" --attempts 1 --until-done /usr/bin/python3 -S -c "$job"
+	[ "$output" = $'1\n2' ]
+	[[ $stderr == *'worker: cannot write standard output: its reader has exited; requeuing the job and stopping' ]]
+	await_depth 10 10 "$queue"
+	[ "$(depth "$queue.dead")" = 0 ]
+}
+
+@test "without a reader, a verdict, a timeout and a job with a captured output use their attempt" {
+	for job in "sh -c 'exit 65'" '--job-timeout 0.1 sleep 60' "--forward $queue.next false"; do
+		put a
+		run -1 without_reader "--attempts 1 -c 1 $job >&7"
+		[[ $output != *reader* ]]
+	done
 	await_depth 10 3 "$queue.dead"
+}
+
+@test "a SIGPIPE of the job's own uses its attempt" {
+	put a
+	run -1 worker -q "$queue" --attempts 1 -c 1 sh -c 'exit 141'
+	await_depth 10 1 "$queue.dead"
+}
+
+@test "without a reader, a failed request is answered, unless it has died of SIGPIPE" {
+	queue declare "$queue.replies"
+	send -q "$queue" --reply-to "$queue.replies" a
+	run -74 without_reader "--reply -c 1 sh -c 'echo ok >&2' 2>&7"
+	[ "$(depth "$queue.replies")" = 0 ]
+	run -1 without_reader '--reply -c 1 false 2>&7'
+	[ "$(depth "$queue.replies")" = 1 ]
+}
+
+@test "without a reader, a worker whose queue would go with it stops only at SIGPIPE" {
+	mkfifo fifo
+	for source in "-e amq.topic -r $queue" "-x -q $queue -e amq.topic -r $queue"; do
+		: >log
+		spawn w bash -c "exec 6<>fifo >fifo 6<&- 8>>log; exec worker $source --notify-fd 8 --exit-map 1=reject \
+			sh -c 'body=\$(cat); echo >>log; [ \$body != fail ] && echo ok'"
+		await 10 test -s log
+		printf '%s\n' fail fail print | send -e amq.topic -r "$queue" -l
+		expect_status 74 w
+		[ "$(wc -l <log)" = 4 ]
+		[ "$(grep -c 'its reader has exited, which may be why jobs fail' w.err)" = 1 ]
+	done
 }
