@@ -10,7 +10,7 @@
  *	x-first-failed-at, x-last-failed-at
  *	x-last-exit or x-last-signal	how the command ended
  *	x-last-error			an exceeded time limit or a cut output; the end of its standard error
- *	x-dead-reason			attempts, exit or timeout; only in QUEUE.dead
+ *	x-dead-reason			attempts, exit, timeout or delivery_limit; only in QUEUE.dead
  *	x-origin-user-id, x-origin-expiration
  *					the original's properties that the copy must not have
  *	x-origin-exchange, ...		see message/origin.h

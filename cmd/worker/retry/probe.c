@@ -61,6 +61,7 @@ answer(struct probe *p, int count, bool agreed)
 		[PROBE_AUTO_DELETE] = p->queue.auto_delete,
 		[PROBE_EXPIRES] = rmq_table_has(p->arguments, "x-expires"),
 		[PROBE_SINGLE_ACTIVE] = argument_is(p, "x-single-active-consumer", "true"),
+		[PROBE_DEAD_EXCHANGE] = rmq_table_has(p->arguments, EXCHANGE),
 		[PROBE_FIXED_KEY] = rmq_table_has(p->arguments, KEY),
 		[PROBE_DEAD_ROUTE] = retry_name(p->queue.name, POLICY_DEAD, false, dead) &&
 		    argument_is(p, EXCHANGE, "") && argument_is(p, KEY, dead),
