@@ -147,7 +147,7 @@ pass_on(struct command_pipe *s, const char *data, size_t len)
 static bool
 take(struct command_pipe *s)
 {
-	char chunk[CHUNK];
+	static char chunk[CHUNK];	/* a hardened build would zero a local one for each read */
 	ssize_t n = read(s->fd, chunk, sizeof chunk);
 
 	if (n == -1 && errno == EINTR)
