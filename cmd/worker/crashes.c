@@ -9,7 +9,8 @@
 
 enum { MIN_DELIVERIES = 3 };	/* one or two crashes do not show that a job is their cause */
 
-static const char not_run[] = "not run, because it was delivered too often, and its queue may drop it at the next crash";
+static const char not_run[] =
+    "not run, because it was delivered too often, and its queue may drop it at the next crash";
 
 /* A queue that delays retries by itself counts their attempts too; see failure_preempts(). */
 static bool

@@ -93,9 +93,9 @@ turns_enter(struct worker *w, struct task *t)
 	if (!rmq_decode_properties(w->mq, &t->delivery, &p, &error))
 		return;
 	t->alone = run_attempts_before(p.headers) > 0 || t->excuses >= POLICY_EXCUSES ||
-	    t->latest.crash == CRASH_SUSPECT ||
 	    (rmq_table_has(p.headers, "x-last-failed-at") && rmq_table_has(p.headers, "x-attempt")) ||
 	    policy_recall(&w->outcomes.policy, policy_name(&t->delivery, &p) + t->delivery.consumer).backoffs > 0;
+	t->alone |= t->latest.crash == CRASH_SUSPECT;
 	if (turns_options.once != NULL)
 		note_id(w, t, &p);
 	if (turns_in_order()) {

@@ -131,7 +131,7 @@ supervise() { # OPTION...
 	put bad
 	worker --setup -q "$queue" --attempts 3 --delays 10ms
 	restrict '' '.*' '.*'
-	guest_url=$url
+	export guest_url=$url
 	supervise --delivery-limit 3 --url "$url" --declare=passive
 	[ "$(wc -l <killed), $(contents "$queue.dead")" = '3, bad' ]
 }

@@ -31,7 +31,8 @@ JOBS = {
     "python": """echo head; /usr/bin/python3 -S -c 'open("/dev/stdout", "w").write(open("big").read())'""",
     "zipfile": """/usr/bin/python3 -S -c 'import sys, zipfile
 with zipfile.ZipFile(sys.stdout.buffer, "w") as z: z.write("page1"); z.write("page2")'""",
-    "node": """echo head; node -e 'fs.writeFileSync("/dev/stdout", "one\\n"); console.log(`${fs.readFileSync("big")}`)'""",
+    "node": """echo head; node -e 'fs.writeFileSync("/dev/stdout", "one\\n")
+console.log(fs.readFileSync("big", "utf8"))'""",
     "overwrites": "echo '.... body'; printf HEAD | dd of=/dev/stdout conv=notrunc status=none",
     "appends": "echo a; echo b >>/dev/stdout; echo c",
     "locks": "flock 1 && echo locked",

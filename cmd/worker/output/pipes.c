@@ -92,7 +92,8 @@ enlarge([[maybe_unused]] const struct pipes *pipes, [[maybe_unused]] struct comm
 	size_t others = 0;
 
 	for (const struct command_pipe *other = pipes->first; other != NULL; other = other->next)
-		others += other->enlarged && other->fd != -1;
+		if (other->enlarged && other->fd != -1)
+			others++;
 	s->enlarged = others < MAX_LARGE_PIPES && fcntl(s->fd, F_SETPIPE_SZ, LARGE_PIPE) != -1;
 #endif
 }

@@ -112,7 +112,9 @@ expired(struct runner *r, struct runner_job *job)
 static bool
 has_exceeded_limit(const struct runner_job *job)
 {
-	return job->capture != NULL && job->result.reason == REASON_NONE && captured_is_too_long(job->capture->captured);
+	if (job->capture == NULL || job->result.reason != REASON_NONE)
+		return false;
+	return captured_is_too_long(job->capture->captured);
 }
 
 /* A job that fails may have left a helper running by mistake, so its output is awaited only if somebody gets it. */
