@@ -12,14 +12,21 @@ enum { MIN_DELIVERIES = 3 };	/* one or two crashes do not show that a job is the
 static const char not_run[] =
     "not run, because it was delivered too often, and its queue may drop it at the next crash";
 
-/* A queue that delays retries by itself counts their attempts too; see failure_preempts(). */
+static bool
+has_dead_letter_exchange(const struct worker_queue *q)
+{
+	return q->copies.probe.answers[PROBE_DEAD_EXCHANGE] == PROBE_YES;
+}
+
+/* False where failures reach the limit on purpose: with native retries, or if jobs are requeued until they are dead. */
 static bool
 is_protected(const struct worker *w, const struct worker_queue *q)
 {
 	if (q->copies.state != COPIES_ON || policy_native())
 		return false;
-	return q->copies.probe.answers[PROBE_DEAD_EXCHANGE] != PROBE_YES &&
-	    rmq_queue_type(w->mq, (unsigned)(q - w->queues)) != RMQ_QUEUE_CLASSIC;
+	if (exit_map_requeues() && has_dead_letter_exchange(q))
+		return false;
+	return rmq_queue_type(w->mq, (unsigned)(q - w->queues)) != RMQ_QUEUE_CLASSIC;
 }
 
 /* A count above the limit shows that the queue has another one. */
@@ -56,10 +63,11 @@ static void
 save(struct worker *w, struct task *t)
 {
 	bool replace = may_replace(w, t);
+	bool left_to_queue = !replace && has_dead_letter_exchange(t->queue);
 	struct rmq_properties properties;
 
 	t->latest.crash = CRASH_NONE;
-	if (!is_protected(w, t->queue) || !run_look(w, t, &t->delivery, &properties))
+	if (left_to_queue || !is_protected(w, t->queue) || !run_look(w, t, &t->delivery, &properties))
 		return;
 	if (replace) {
 		w->counters.taken--;

@@ -7,7 +7,8 @@
  * the bad one finish, which leaves it first at the last delivery.  It goes to QUEUE.dead without running.  The messages
  * right behind it have only waited, and are replaced with copies, whose count starts again.
  *
- * All of this needs a worker that counts attempts.  A queue that is known to have a dead-letter exchange is left alone.
+ * If the queue is known to have a dead-letter exchange, the first message runs instead, and that exchange gets it after
+ * the crash.  All of this needs a worker that counts attempts.
  */
 #ifndef WORKER_CRASHES_H
 #define WORKER_CRASHES_H

@@ -98,13 +98,24 @@ supervise() { # OPTION...
 }
 
 # bats test_tags=newbroker
-@test "a queue with a dead-letter exchange is left to dead-letter it" {
+@test "a queue with a dead-letter exchange is left to dead-letter it, but not the jobs behind it" {
 	queue declare "$queue.own"
 	limited 3 --dead-letter-exchange '' --dead-letter-routing-key "$queue.own"
-	put bad
-	supervise --delivery-limit 3
+	put bad a b
+	supervise --delivery-limit 3 -p 10
 	await_depth 10 1 "$queue.own"
-	[ "$(wc -l <killed), $(depth "$queue.dead")" = '4, 0' ]
+	[ "$(finished), $(wc -l <killed), $(depth "$queue.dead")" = 'a b, 4, 0' ]
+}
+
+# bats test_tags=newbroker
+@test "jobs that are requeued until their queue dead-letters them get no further runs" {
+	worker --setup -q "$queue" --attempts 3 --delays 10ms
+	peer version | grep -q '^3' && skip 'this broker has no default limit'
+	put a b
+	spawn w worker -q "$queue" --attempts 3 --delays 10ms -P 2 --exit-map 1=reject-requeue -- sh -c 'echo >>log; exit 1'
+	await_depth 10 2 "$queue.dead"
+	stop_worker
+	[ "$(wc -l <log)" -eq 42 ]
 }
 
 @test "a job runs at its last delivery if that follows fewer than three" {
