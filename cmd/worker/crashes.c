@@ -34,7 +34,7 @@ enum task_crash
 crashes_classify(struct worker *w, struct worker_queue *q, const struct rmq_delivery *d)
 {
 	int64_t earlier = d->redelivered && is_protected(w, q) ? wear_count(w->mq, d) : 0;
-	bool follows_last = q->at_last_delivery;
+	bool follows_last = q->at_last_delivery || w->has_last_delivery;
 
 	q->at_last_delivery = earlier >= MIN_DELIVERIES && earlier == wear_limit();
 	w->has_last_delivery |= q->at_last_delivery;
@@ -58,7 +58,7 @@ may_replace(const struct worker *w, const struct task *t)
 	return !copies_errors(unsettled_copies(w->unsettled)).cannot_replace;
 }
 
-/* Each delivery is saved only once, so a message whose copy is refused still gets to run. */
+/* This is tried once for each delivery, so a message that comes back from a failed copy gets to run. */
 static void
 save(struct worker *w, struct task *t)
 {
@@ -75,6 +75,7 @@ save(struct worker *w, struct task *t)
 	} else {
 		t->failure.reason = "delivery_limit";
 		t->failure.said = strdup(not_run);
+		t->failure.is_precaution = true;
 		failure_handle(&w->outcomes, t, ACTION_DEAD, not_run);
 	}
 }
@@ -103,7 +104,9 @@ crashes_hold_jobs(const struct worker *w)
 	SCHEDULE_FOREACH_IN(t, s, TASK_WAITING)
 		if (is_last_delivery(t))
 			return true;
-	if (schedule_count(s, TASK_COPYING) + schedule_count(s, TASK_REQUEUING) > 0)
-		return true;
-	return !copies_idle(unsettled_copies(w->unsettled));
+	/* A copy that pauses was refused, as by a full queue, and may be for long. */
+	SCHEDULE_FOREACH_IN(t, s, TASK_COPYING)
+		if (t->until == 0)
+			return true;
+	return schedule_count(s, TASK_REQUEUING) > 0 || !copies_idle(unsettled_copies(w->unsettled));
 }

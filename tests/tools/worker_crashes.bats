@@ -32,6 +32,10 @@ limited() { queue declare "$queue" --queue-type quorum --delivery-limit "$@"; } 
 contents() { receive -q "$1" --until-empty | sort -u | xargs; }                # QUEUE
 finished() { sort -u log | xargs; }
 
+crash() { # TIMES
+	for _ in $(seq "$1"); do run -137 worker -q "$queue" -p 10 -- sh -c 'sleep 0.1; kill -KILL $PPID'; done
+}
+
 # Restarts the worker for as long as it is killed, and leaves its last status in $status.
 supervise() { # OPTION...
 	for _ in {1..50}; do
@@ -121,7 +125,7 @@ supervise() { # OPTION...
 @test "a job runs at its last delivery if that follows fewer than three" {
 	limited 2
 	put a
-	for _ in 1 2; do run -137 worker -q "$queue" -- sh -c 'kill -KILL $PPID'; done
+	crash 2
 	supervise --delivery-limit 2
 	[ "$status, $(finished)" = '0, a' ]
 }
@@ -130,7 +134,7 @@ supervise() { # OPTION...
 	limited 100
 	for limit in 3 -1; do
 		put "job$limit"
-		for _ in 1 2 3 4; do run -137 worker -q "$queue" -- sh -c 'kill -KILL $PPID'; done
+		crash 4
 		supervise --delivery-limit "$limit"
 		[ "$status" -eq 0 ]
 	done
@@ -145,4 +149,41 @@ supervise() { # OPTION...
 	export guest_url=$url
 	supervise --delivery-limit 3 --url "$url" --declare=passive
 	[ "$(wc -l <killed), $(contents "$queue.dead")" = '3, bad' ]
+}
+
+# bats test_tags=newbroker
+@test "a worker that may not publish runs the jobs at their last delivery" {
+	limited 3
+	put a b c
+	crash 3
+	worker --setup -q "$queue" --attempts 3 --delays 10ms
+	restrict '' '' '.*'
+	export guest_url=$url
+	supervise --delivery-limit 3 -p 10 --url "$url"
+	[[ $output == *'needs write permission'* ]]
+	[ "$(finished), $(depth "$queue")" = 'a b c, 0' ]
+}
+
+@test "other jobs go on while a full QUEUE.dead refuses it" {
+	limited 3
+	put a b
+	crash 3
+	fill "$queue.dead" 1 --queue-type classic --max-length 1 --overflow reject-publish
+	put c
+	spawn w worker -q "$queue" --attempts 3 --delays 10ms --delivery-limit 3 -p 10 ./job
+	await 10 has_run 2
+	[ "$(finished)" = 'b c' ]
+	queue purge "$queue.dead"
+	await_depth 10 1 "$queue.dead"
+	stop_worker
+}
+
+# bats test_tags=newbroker
+@test "the jobs of the worker's other queue are not blamed" {
+	limited 4
+	queue declare "$queue.other" --queue-type quorum --delivery-limit 4
+	put bad
+	printf '%s\n' a b | work-publish -q "$queue.other" -l
+	supervise --delivery-limit 4 -q "$queue.other" -p 10
+	[ "$(finished), $(contents "$queue.dead"), $(depth "$queue.other.dead")" = 'a b, bad, 0' ]
 }
