@@ -31,7 +31,7 @@ bool	prefetch_recovers(const struct prefetch *p);	/* whether a loss has left it 
 /* Whether to repeat a withdrawn trial at once, because it could now take over. */
 bool	prefetch_retries_now(const struct prefetch *p, const struct account *a);
 void	prefetch_replaced(struct prefetch *p, uint16_t count, bool proven);	/* unproven: the next is a trial too */
-/* Call if a trial subscription got nothing from an empty queue. */
+/* Call if an empty queue has nothing for a trial. */
 void	prefetch_postpone(struct prefetch *p, int64_t until);
 void	prefetch_retry(struct prefetch *p);	/* allows another trial, as the queue may have messages now */
 void	prefetch_fix(struct prefetch *p, bool may_recover);	/* forbids other changes until prefetch_reset() */

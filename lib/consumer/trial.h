@@ -4,7 +4,8 @@
  *
  * Replacing a single active consumer's subscription would hand the queue to somebody else, and AMQP does not reveal
  * this setting.  So the first new subscription is a trial, which is withdrawn unless it gets a delivery.  If the queue
- * had messages for it, the prefetch stays as it is.  Otherwise the trial is repeated when the queue reports some.
+ * had messages for it, the prefetch stays as it is.  Otherwise the trial is repeated when the queue reports some.  A
+ * trial holds back acks, so it does not begin while the queue reports none.
  *
  * Only a prefetch that a loss has lowered is worth the single active consumer's place.  Its trial then takes over
  * without a delivery, provided that nothing is unsettled, so that a standby would continue in order.  Another trial

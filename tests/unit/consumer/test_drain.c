@@ -108,6 +108,76 @@ a_count_proves_nothing_after_a_requeue(void **state)
 }
 
 static void
+counted(struct peer *p, uint32_t messages)
+{
+	peer_expect(p, AMQP_QUEUE_DECLARE_METHOD);
+	peer_send(p, AMQP_QUEUE_DECLARE_OK_METHOD, &(amqp_queue_declare_ok_t){ peer_string("q"), messages, 1 });
+	peer_turns(p);
+}
+
+/* The prefetch allows two more deliveries, and the count that has overtaken the ack shows one message. */
+static void
+stop_before_last_message(struct peer *p)
+{
+	subscribe(p, RMQ_FIND);
+	assert_true(rmq_ack(p->mq, deliver(p, 1), false));
+	rmq_stop_consuming(p->mq);
+	peer_expect(p, AMQP_BASIC_ACK_METHOD);
+	counted(p, 1);
+	peer_expect_nothing(p);
+}
+
+static void
+a_second_count_follows_the_counted_messages(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	stop_before_last_message(&p);
+	deliver(&p, 2);
+	counted(&p, 0);
+	peer_expect(&p, AMQP_BASIC_CANCEL_METHOD);
+	peer_close(&p);
+}
+
+/* Either they are in flight, or another consumer has them. */
+static void
+zero_proves_nothing_while_counted_messages_are_missing(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	for (int arrives = 0; arrives <= 1; arrives++) {
+		stop_before_last_message(&p);
+		peer_wait(&p, 1);
+		counted(&p, 0);
+		peer_expect_nothing(&p);
+		if (arrives)
+			deliver(&p, 2);
+		else
+			peer_wait(&p, IN_FLIGHT_MS / 4);
+		peer_expect(&p, AMQP_BASIC_CANCEL_METHOD);
+		peer_close(&p);
+	}
+}
+
+static void
+messages_that_never_come_do_not_prolong_the_wait(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	stop_before_last_message(&p);
+	for (int i = 0; i < 5; i++) {
+		peer_wait(&p, 200);
+		counted(&p, 1);
+	}
+	peer_wait(&p, 200);
+	peer_expect(&p, AMQP_BASIC_CANCEL_METHOD);
+	peer_close(&p);
+}
+
+static void
 an_unanswered_ack_is_awaited_however_old(void **state)
 {
 	struct peer p;
@@ -211,6 +281,9 @@ main(void)
 		cmocka_unit_test(cancel_precedes_later_settlements),
 		cmocka_unit_test(time_or_an_empty_queue_ends_the_wait),
 		cmocka_unit_test(a_count_proves_nothing_after_a_requeue),
+		cmocka_unit_test(a_second_count_follows_the_counted_messages),
+		cmocka_unit_test(zero_proves_nothing_while_counted_messages_are_missing),
+		cmocka_unit_test(messages_that_never_come_do_not_prolong_the_wait),
 		cmocka_unit_test(an_unanswered_ack_is_awaited_however_old),
 		cmocka_unit_test(a_count_precedes_the_close),
 		cmocka_unit_test(an_old_burst_delays_the_close),

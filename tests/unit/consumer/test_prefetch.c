@@ -69,6 +69,14 @@ trial(struct peer *p, const char *tag, uint32_t messages)
 	peer_expect_nothing(p);
 }
 
+/* A trial that only a message can end begins after a count. */
+static void
+counted_trial(struct peer *p, const char *tag, uint32_t messages)
+{
+	counted(p, 5);
+	trial(p, tag, messages);
+}
+
 static void
 a_delivery_ends_the_trial(void **state)
 {
@@ -78,7 +86,7 @@ a_delivery_ends_the_trial(void **state)
 	(void)state;
 	rmq_prefetch(p.mq, 0, 2, 0);
 	assert_true(rmq_ack(p.mq, tag, false));
-	trial(&p, "c0.1", 5);
+	counted_trial(&p, "c0.1", 5);
 	deliver(&p, 2, "c0.1");
 	cancelled(&p, "c0");
 	peer_expect(&p, AMQP_BASIC_ACK_METHOD);
@@ -102,7 +110,7 @@ a_single_active_consumer_keeps_its_subscription(void **state)
 	(void)state;
 	saturate(&p);
 	rmq_prefetch(p.mq, 0, 20, 0);
-	trial(&p, "c0.1", 5);
+	counted_trial(&p, "c0.1", 5);
 	peer_wait(&p, 2000);
 	cancelled(&p, "c0.1");
 	rmq_prefetch(p.mq, 0, 30, 0);
@@ -123,19 +131,91 @@ an_empty_queue_postpones_the_trial(void **state)
 	(void)state;
 	saturate(&p);
 	rmq_prefetch(p.mq, 0, 1, 1);
-	trial(&p, "c0.1", 0);
-	peer_wait(&p, 2000);
-	cancelled(&p, "c0.1");
+	counted(&p, 0);
+	assert_false(rmq_window(p.mq, 0).pending);
 	for (uint32_t messages = 0; messages <= 1; messages++) {
 		peer_expect_nothing(&p);
 		peer_wait(&p, 2000);
 		counted(&p, messages);
 	}
-	trial(&p, "c0.2", 0);
-	deliver(&p, 2, "c0.2");
+	counted_trial(&p, "c0.1", 0);
+	deliver(&p, 2, "c0.1");
 	cancelled(&p, "c0");
 	peer_wait(&p, 2000);
 	peer_expect_nothing(&p);
+	peer_close(&p);
+}
+
+static void
+a_trial_is_repeated_if_others_have_emptied_the_queue(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	saturate(&p);
+	rmq_prefetch(p.mq, 0, 2, 0);
+	counted_trial(&p, "c0.1", 0);
+	peer_wait(&p, 2000);
+	cancelled(&p, "c0.1");
+	peer_wait(&p, 2000);
+	counted(&p, 1);
+	counted_trial(&p, "c0.2", 0);
+	peer_close(&p);
+}
+
+/*
+ * A reader keeps up with the first 64 messages of a burst, and asks for a larger prefetch.  The count overtakes its
+ * ack.  It then takes and acknowledges the rest, or as many as the prefetch allows.  The clock stands still.
+ */
+static void
+take_burst(struct peer *p, uint32_t burst)
+{
+	enum { PREFETCH = 64 };
+	uint64_t tag = 0;
+
+	peer_open(p, &(struct rmq_config){ .heartbeat = 3600000 });
+	rmq_declare_queue(p->mq, &(struct rmq_queue){ .name = "q", .declare = RMQ_FIND });
+	rmq_consume(p->mq, &(struct rmq_consumer){ .queue = "q", .prefetch = PREFETCH });
+	set_up(p);
+	while (tag < PREFETCH)
+		deliver(p, ++tag, "c0");
+	assert_true(rmq_ack(p->mq, tag, true));
+	peer_expect(p, AMQP_BASIC_ACK_METHOD);
+	rmq_prefetch(p->mq, 0, 512, 0);
+	counted(p, burst - PREFETCH);
+	while (tag < burst && tag < 2 * (uint64_t)PREFETCH)
+		deliver(p, ++tag, "c0");
+	assert_true(rmq_ack(p->mq, tag, true));
+}
+
+static void
+a_burst_is_acknowledged_before_any_timer_is_due(void **state)
+{
+	static const uint32_t bursts[] = { 65, 100, 127, 128 };
+	struct peer p;
+
+	(void)state;
+	for (size_t i = 0; i < sizeof bursts / sizeof *bursts; i++) {
+		take_burst(&p, bursts[i]);
+		counted(&p, 0);
+		assert_int_equal(((amqp_basic_ack_t *)peer_expect(&p, AMQP_BASIC_ACK_METHOD))->delivery_tag, bursts[i]);
+		peer_expect_nothing(&p);
+		peer_close(&p);
+	}
+}
+
+static void
+a_longer_burst_raises_the_prefetch_without_another_count(void **state)
+{
+	struct peer p;
+
+	(void)state;
+	take_burst(&p, 129);
+	trial(&p, "c0.1", 0);
+	deliver(&p, 129, "c0.1");
+	cancelled(&p, "c0");
+	assert_int_equal(((amqp_basic_ack_t *)peer_expect(&p, AMQP_BASIC_ACK_METHOD))->delivery_tag, 128);
+	assert_int_equal(rmq_window(p.mq, 0).prefetch, 512);
 	peer_close(&p);
 }
 
@@ -203,7 +283,7 @@ only_an_offset_header_fixes_the_prefetch(void **state)
 		if (is_name)
 			peer_expect_nothing(&p);
 		else
-			trial(&p, "c0.1", 5);
+			counted_trial(&p, "c0.1", 5);
 		peer_close(&p);
 	}
 }
@@ -237,6 +317,9 @@ main(void)
 		cmocka_unit_test(a_delivery_ends_the_trial),
 		cmocka_unit_test(a_single_active_consumer_keeps_its_subscription),
 		cmocka_unit_test(an_empty_queue_postpones_the_trial),
+		cmocka_unit_test(a_trial_is_repeated_if_others_have_emptied_the_queue),
+		cmocka_unit_test(a_burst_is_acknowledged_before_any_timer_is_due),
+		cmocka_unit_test(a_longer_burst_raises_the_prefetch_without_another_count),
 		cmocka_unit_test(a_single_active_consumer_recovers_once_nothing_is_unsettled),
 		cmocka_unit_test(only_an_offset_header_fixes_the_prefetch),
 		cmocka_unit_test(consume_ok_may_be_repeated),
