@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: MIT */
 /* See empty.h. */
+#include <sys/param.h>
+
 #include "settle/empty.h"
 #include "tool/tool.h"
 
 enum {
 	PAUSE_MS = 20,		/* without a message, before the broker is asked */
-	AGAIN_MS = 100,		/* after a round that found something */
+	FIRST_AGAIN_MS = 2,	/* after the first round that found something; it doubles with each such round */
+	AGAIN_MS = 100,		/* the limit of that, and the time that a requeue may take */
 	MAX_GAP_MS = 200,	/* of the time between two answers, what counts as quiet */
 	QUIET_MS = 500		/* what sent nothing for so long is at its end */
 };
@@ -91,8 +94,10 @@ empty_answered(struct empty *e, bool nothing)
 	if (--e->waiting > 0)
 		return false;
 	e->rounds = e->found ? 0 : e->rounds + 1;
-	if (e->found)
-		e->ask_at = rmq_now() + AGAIN_MS;
+	if (e->found) {
+		e->again_ms = MIN(MAX(2 * e->again_ms, FIRST_AGAIN_MS), AGAIN_MS);
+		e->ask_at = MAX(e->ask_at, rmq_now() + e->again_ms);
+	}
 	return e->rounds >= 2;
 }
 

@@ -42,6 +42,7 @@ struct empty {
 	unsigned	 rounds;	/* of questions that found nothing */
 	bool		 found;		/* something, since this round began */
 	int64_t		 ask_at;	/* not before */
+	int64_t		 again_ms;	/* the pause after the last round that found something */
 	int64_t		 answered_at;
 	int64_t		 quiet_ms;	/* without activity, while the broker was answering */
 	bool		 may_owe;	/* in this round: a lost connection may hold messages of a queue */

@@ -48,12 +48,37 @@ a_stall_is_no_quiet_time(void **state)
 	expect_verdict_after_stalls(&(struct rmq_event){ .count = RMQ_COUNT_EXACT, .messages = 1 }, EMPTY_STALLED);
 }
 
+static int64_t
+pause_after_finding(struct empty *e)
+{
+	empty_asked(e, 1);
+	assert_false(empty_answered(e, false));
+	return empty_time(e, 0) - rmq_now();
+}
+
+static void
+pauses_between_rounds_begin_short_unless_a_message_was_requeued(void **state)
+{
+	static const int64_t pauses[] = { 2, 4, 8, 16, 32, 64, 100, 100 };
+	struct empty e = { 0 }, requeued = { 0 };
+	struct peer p;
+
+	(void)state;
+	peer_open(&p, &(struct rmq_config){ 0 });
+	for (size_t i = 0; i < sizeof pauses / sizeof *pauses; i++)
+		assert_int_equal(pause_after_finding(&e), pauses[i]);
+	empty_gave_back(&requeued);
+	assert_int_equal(pause_after_finding(&requeued), 100);
+	peer_close(&p);
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(consumers_of_another_queue_explain_no_missing_message),
 		cmocka_unit_test(a_stall_is_no_quiet_time),
+		cmocka_unit_test(pauses_between_rounds_begin_short_unless_a_message_was_requeued),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
