@@ -20,6 +20,7 @@ from peeking import peek, scan
 from results import results
 from routes import route
 from sandboxes import sandbox
+from short_runs import short, steps
 from sizing import sizing
 
 
@@ -336,6 +337,6 @@ def startup(bench):
                      1, ", " + platform.machine())
 
 
-TABLES = [oneshot, far, stream, follow, consume, pipe, append, messages, sizes, distances, programs, latency, worker,
-          arguments, relayed, resident, rpc, ordered, move, keys, peek, scan, memory, startup, sandbox, check,
-          route, narrow, sizing, parameters, results, forward]
+TABLES = [oneshot, far, short, steps, stream, follow, consume, pipe, append, messages, sizes, distances, programs,
+          latency, worker, arguments, relayed, resident, rpc, ordered, move, keys, peek, scan, memory, startup, sandbox,
+          check, route, narrow, sizing, parameters, results, forward]
