@@ -4,6 +4,9 @@
 #include <string.h>
 #include <unistd.h>
 
+#include <rmq_probe.h>
+
+#include "loop/loop.h"
 #include "process/job.h"
 #include "tool/tool.h"
 #include "worker/batch.h"
@@ -12,23 +15,71 @@
 #include "worker/runner/protocol.h"
 #include "worker/turns.h"
 
+static struct task *
+first_batch(const struct worker *w, int64_t now, int64_t *when)
+{
+	bool may_grow = !w->batch_supply.exhausted && !counters_at_limit(&w->counters);
+
+	return schedule_batch(&w->schedule, (size_t)turns_options.batch, may_grow ? turns_options.batch_wait : 0, now,
+	    when);
+}
+
 struct task *
 batch_next(const struct worker *w)
 {
 	int64_t now = rmq_now(), when;
-	struct task *t;
+	struct task *t = first_batch(w, now, &when);
 
-	t = schedule_batch(&w->schedule, (size_t)turns_options.batch, turns_options.batch_wait, now, &when);
 	return when == now ? t : NULL;
+}
+
+/* Returns when to count the queues for a batch that is due at `start'; -1: never. */
+static int64_t
+count_time(const struct worker *w, int64_t start, int64_t now)
+{
+	if (w->finish.mode != FINISH_WHEN_EMPTY || turns_options.batch_wait_given || start <= now || !w->link.up ||
+	    shutdown_requested(&w->shutdown))
+		return -1;
+	return empty_time(&w->batch_supply.counts, link_active_at(w->mq, w->counters.active_at));
 }
 
 int64_t
 batch_time(const struct worker *w)
 {
-	int64_t when;
+	int64_t now = rmq_now(), start;
 
-	schedule_batch(&w->schedule, (size_t)turns_options.batch, turns_options.batch_wait, rmq_now(), &when);
-	return when;
+	first_batch(w, now, &start);
+	return loop_earlier(start, count_time(w, start, now));
+}
+
+void
+batch_delivered(struct worker *w)
+{
+	empty_found(&w->batch_supply.counts);
+	w->batch_supply.exhausted = false;
+}
+
+void
+batch_count_queues(struct worker *w, int64_t now)
+{
+	const struct worker_queue *q;
+	int64_t start, when;
+
+	if (turns_options.batch == 0)
+		return;
+	first_batch(w, now, &start);
+	if ((when = count_time(w, start, now)) != -1 && when <= now)
+		QUEUES_FOREACH(q, w)
+			empty_asked(&w->batch_supply.counts, rmq_look_at_queue(w->mq, q->name));
+}
+
+void
+batch_answered(struct worker *w, const struct rmq_event *e)
+{
+	struct batch_supply *s = &w->batch_supply;
+
+	if (s->counts.waiting > 0 && e->cookie - s->counts.first_cookie < w->nqueues)
+		s->exhausted = empty_answered(&s->counts, e->count == RMQ_COUNT_EXACT && e->messages == 0);
 }
 
 static char

@@ -25,6 +25,7 @@ struct turns_options {
 	const char	*once;		/* file; NULL: none */
 	int64_t		 batch;		/* messages for a command; 0: one, and its input is nothing but its body */
 	int64_t		 batch_wait;	/* ms for so many to come */
+	bool		 batch_wait_given;
 	const char	*order_by;	/* a field, see order_key.h; NULL: nothing */
 	int64_t		 rate;		/* of commands, see rate.h; it is no matter of turns_taken() */
 };

@@ -35,6 +35,7 @@ set_batch(const struct opt *o, char *arg)
 	const char *wrong = copy == NULL ? opt_no_memory : opt_number(&number, n);
 
 	turns_options.batch_wait = BATCH_WAIT_MS;
+	turns_options.batch_wait_given = secs != NULL;
 	if (wrong == NULL && secs != NULL)
 		wrong = opt_seconds(&wait, secs);
 	free(copy);

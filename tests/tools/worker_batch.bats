@@ -35,6 +35,42 @@ note='paste -s -d " " >>log'
 	[ "$(depth "$queue")" -eq 0 ]
 }
 
+@test "an incomplete batch does not wait once --count is reached" {
+	put 1 2 3 4
+	run -0 timeout 30 worker -q "$queue" -c 3 --batch 2,1h sh -c "$note"
+	printf '%s\n' "1 2" 3 | cmp - log
+	[ "$(depth "$queue")" -eq 1 ]
+}
+
+@test "--until-empty fills each batch, and starts the last one of each queue" {
+	seq 250 | work-publish -q "$queue" -l
+	seq 30 | work-publish -q "$queue.2" -l
+	run -0 worker -q "$queue" -q "$queue.2" --until-empty --batch 100 sh -c 'wc -l >>log'
+	[ "$(sort -n log | xargs)" = "30 50 100 100" ]
+}
+
+runs_a_batch_within_a_second() {
+	local start
+	put 1
+	start=${EPOCHREALTIME/[.,]/}
+	worker -q "$queue" --until-empty --batch 2 true && ((${EPOCHREALTIME/[.,]/} - start < 1000000))
+}
+
+# bats test_tags=timing
+@test "--until-empty does not wait the default second for its last batch" {
+	await 20 runs_a_batch_within_a_second
+}
+
+@test "--until-empty keeps the time that is given for a batch" {
+	put 1 2 3
+	spawn w worker -q "$queue" --until-empty --batch 2,1h sh -c "$note"
+	await 30 lines_are 1 log
+	await_depth 30 0 "$queue"
+	put 4
+	expect_status 0 w 30
+	printf '%s\n' "1 2" "3 4" | cmp - log
+}
+
 @test "as many are in hand as all jobs take, and each queue has its own" {
 	put 1 2 3 4 5 6 7
 	queue=$queue.2 put a b
