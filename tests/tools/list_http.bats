@@ -61,6 +61,49 @@ fails() { # STATUS BEHAVIOUR REASON
 	[[ $output == *"the login of an amqps:// URL is never sent over http://; use https://, or give this URL a user and password of its own" ]]
 }
 
+@test "a missing or refused client certificate is no outage" {
+	"$broker" certs tls
+	chmod 600 tls/client*.key
+	spawn secure /usr/bin/python3 "$tests/helpers/management_mock.py" 127.0.0.1 0 tls
+	await 5 test -s secure.out
+	list=(queue list --tls-ca tls/ca.pem --management-url "https://127.0.0.1:$(cat secure.out)")
+	for _ in {1..5}; do # the server's reset comes before or after the request is written
+		run -76 "${list[@]}"
+		[[ $output == *': the server refuses TLS: certificate required' ]]
+	done
+	run -76 "${list[@]}" --tls-cert tls/client-other-ca.pem --tls-key tls/client-other-ca.key
+	[[ $output == *': the server refuses TLS: unknown ca' ]]
+	run -0 "${list[@]}" --tls-cert tls/client.pem --tls-key tls/client.key
+}
+
+@test "a reset after the TLS handshake is temporary if the server sends no alert" {
+	"$broker" certs tls
+	spawn closer /usr/bin/python3 -c "import socket, ssl, struct
+context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
+context.load_cert_chain('tls/server.pem', 'tls/server.key')
+server = context.wrap_socket(socket.create_server(('127.0.0.1', 0)), server_side=True)
+print(server.getsockname()[1], flush=True)
+while True:
+    with server.accept()[0] as peer:
+        peer.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack('ii', 1, 0))"
+	await 5 test -s closer.out
+	run -69 queue list --tls-ca tls/ca.pem --management-url "https://127.0.0.1:$(cat closer.out)"
+}
+
+@test "an expired certificate is not blamed on a missing CA, but one of another CA is" {
+	"$broker" certs tls
+	for cert in expired other-ca; do
+		listener=OPENSSL-LISTEN:0,bind=127.0.0.1,fork,verify=0,cert=tls/server-$cert.pem,key=tls/server-$cert.key
+		spawn "${cert/-/_}" socat -d -d "$listener" "TCP:${api#*//}"
+		await_log 'listening on' "${cert/-/_}.err"
+		url=https://127.0.0.1:$(sed -n '/listening on/{s/.*://p;q}' "${cert/-/_}.err")
+		run -76 queue list --tls-ca tls/ca.pem --management-url "$url"
+		echo "$output" >"$cert"
+	done
+	grep 'certificate has expired$' expired
+	grep "pass the server's CA with --tls-ca" other-ca
+}
+
 @test "a management URL on the AMQP host may have a certificate for the server name, or for that host" {
 	"$broker" certs tls
 	for cert in server server-wrong-host; do

@@ -19,7 +19,7 @@ setup() {
 	need_control management ctl
 	unset {http,https,all,no}_proxy {HTTPS,ALL,NO}_PROXY SSL_CERT_FILE SSL_CERT_DIR
 	tls=$BATS_FILE_TMPDIR/tls direct=$("$broker" management-url)
-	read -r http https spare < <(free_ports)
+	read -r http https http2 spare < <(free_ports)
 	start_nginx
 	export AMQP_MANAGEMENT_URL=http://127.0.0.1:$http
 }
@@ -28,7 +28,7 @@ teardown() { end_spawned; }
 
 free_ports() {
 	/usr/bin/python3 -c 'import socket
-servers = [socket.create_server(("127.0.0.1", 0)) for _ in range(3)]
+servers = [socket.create_server(("127.0.0.1", 0)) for _ in range(4)]
 print(*(server.getsockname()[1] for server in servers))'
 }
 
@@ -43,10 +43,12 @@ start_nginx() {
 			server {
 				listen 127.0.0.1:$http;
 				listen 127.0.0.1:$https ssl;
+				listen 127.0.0.1:$http2 ssl http2;
 				ssl_certificate $tls/server.pem;
 				ssl_certificate_key $tls/server.key;
 				location / { proxy_pass $direct/; }
 				location /limited/ { if (-e $PWD/limit) { return 429; } proxy_pass $direct/; }
+				location /cut/ { if (-e $PWD/cut) { return 444; } proxy_pass $direct/; }
 			}
 		}
 	END
@@ -154,6 +156,21 @@ ready_is() { # COUNT ARG...
 	await_log 'trying again' list.err
 	rm limit
 	expect_status 0 list
+}
+
+@test "a reply that is cut is temporary, over HTTP/2 as over HTTP/1.1" {
+	export SSL_CERT_FILE=$tls/ca.pem
+	touch cut
+	run -69 queue list --management-url "https://127.0.0.1:$https/cut"
+	AMQP_MANAGEMENT_URL=https://127.0.0.1:$http2/cut
+	run -69 queue list
+	spawn list queue list --wait
+	spawn sandbox sandbox --wait true
+	await_log 'trying again' list.err
+	await_log 'trying again' sandbox.err
+	rm cut
+	expect_status 0 list
+	expect_status 0 sandbox
 }
 
 @test "a connection closed during the TLS handshake is temporary, a port without TLS is not" {

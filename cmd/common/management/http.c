@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See http.h. */
 
+#include "loop/loop.h"
 #include "management/http.h"
 #include "tool/tool.h"
 
@@ -9,11 +10,13 @@
 #if defined(LIBCURL_FILE) || defined(LIBCURL_LINKED)
 #include <curl/curl.h>
 #include <dlfcn.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 enum { MAX_BODY = 64 * 1024 * 1024 };	/* decoded bytes */
+enum { ALERT_MS = 1000 };	/* how long a new connection waits for the server's refusal */
 
 static struct curl_api {
 	CURL		*(*init)(void);
@@ -22,11 +25,15 @@ static struct curl_api {
 	CURLcode	 (*getinfo)(CURL *easy, CURLINFO info, ...);
 	void		 (*reset)(CURL *easy);
 	const char	*(*strerror)(CURLcode code);
+	CURL		*(*duphandle)(CURL *easy);
+	CURLcode	 (*recv)(CURL *easy, void *buffer, size_t size, size_t *len);
+	void		 (*cleanup)(CURL *easy);
 } curl;
 
 static CURL		*handle;	/* keeps the connection open between requests */
 static struct rmq_buffer body;
 static char		 proxy_variable[16];	/* name of the proxy variable that libcurl used, or "" */
+static char		 alert[64];	/* the server's fatal TLS alert during this request, or "" */
 static bool		 bad_encoding;	/* a reply could not be decoded, so compression is no longer offered */
 
 #ifdef LIBCURL_LINKED
@@ -40,7 +47,7 @@ static void
 find_functions(void)
 {
 	curl = (struct curl_api){ curl_easy_init, curl_easy_setopt, curl_easy_perform, curl_easy_getinfo,
-	    curl_easy_reset, curl_easy_strerror };
+	    curl_easy_reset, curl_easy_strerror, curl_easy_duphandle, curl_easy_recv, curl_easy_cleanup };
 }
 #else
 /* Looks up a function.  Its address is copied with memcpy(), as ISO C cannot convert void * to a function pointer. */
@@ -77,6 +84,9 @@ find_functions(void)
 	resolve(library, "curl_easy_getinfo", &curl.getinfo);
 	resolve(library, "curl_easy_reset", &curl.reset);
 	resolve(library, "curl_easy_strerror", &curl.strerror);
+	resolve(library, "curl_easy_duphandle", &curl.duphandle);
+	resolve(library, "curl_easy_recv", &curl.recv);
+	resolve(library, "curl_easy_cleanup", &curl.cleanup);
 }
 #endif
 
@@ -102,11 +112,26 @@ receive(char *data, size_t size, size_t count, void *error)
 	return 0;
 }
 
-/* A debug callback that notes which proxy variable is used; before 8.7, libcurl reveals that only in its trace. */
-static int
-find_proxy(CURL *unused, curl_infotype type, char *text, size_t len, void *context)
+/* OpenSSL's error ends like "SSL routines::tlsv13 alert certificate required"; that of GnuTLS names no alert. */
+static void
+note_alert(const char *line)
 {
-	char line[64];
+	const char *reason = strstr(line, ":SSL routines:");
+
+	if (reason != NULL && (reason = strstr(reason, " alert ")) != NULL)
+		sscanf(reason, " alert %63[^,\n]", alert);
+	else if ((reason = strstr(line, "A TLS fatal alert")) != NULL)
+		sscanf(reason, "%63[^.\n]", alert);
+}
+
+/*
+ * A debug callback that notes what only libcurl's trace is sure to have: the proxy variable in use (before 8.7), and a
+ * TLS alert, as the error buffer keeps only the first of several errors.
+ */
+static int
+read_trace(CURL *unused, curl_infotype type, char *text, size_t len, void *context)
+{
+	char line[CURL_ERROR_SIZE];
 
 	(void)unused;
 	(void)context;
@@ -115,28 +140,36 @@ find_proxy(CURL *unused, curl_infotype type, char *text, size_t len, void *conte
 	snprintf(line, sizeof line, "%.*s", (int)len, text);
 	if (strstr(line, "Uses proxy env variable") == line && strcasestr(line, "no_proxy ==") == NULL)
 		sscanf(line, "%*s %*s %*s %*s %15s", proxy_variable);
+	note_alert(line);
 	return 0;
 }
 
 static void
 set_route(struct curl_slist *connect_to, bool proxied)
 {
-	*proxy_variable = '\0';
 	if (connect_to->data != NULL) {
 		curl.setopt(handle, CURLOPT_CONNECT_TO, connect_to);
 		curl.setopt(handle, proxied ? CURLOPT_NOPROXY : CURLOPT_PROXY, "");
 	}
-	curl.setopt(handle, CURLOPT_DEBUGFUNCTION, find_proxy);
+}
+
+static void
+start_trace(void)
+{
+	*proxy_variable = *alert = '\0';
+	curl.setopt(handle, CURLOPT_DEBUGFUNCTION, read_trace);
 	curl.setopt(handle, CURLOPT_VERBOSE, 1L);
 }
 
 static void
-set_method(const struct http_request *r)
+set_request(const struct http_request *r)
 {
 	static char header[] = "Content-Type: application/json";
 	static struct curl_slist json_type = { header, NULL };
 
+	curl.setopt(handle, CURLOPT_URL, r->url);
 	curl.setopt(handle, CURLOPT_CUSTOMREQUEST, r->method);
+	curl.setopt(handle, CURLOPT_USERAGENT, "rmq-tools");
 	if (strcmp(r->method, "GET") == 0 && !bad_encoding)
 		curl.setopt(handle, CURLOPT_ACCEPT_ENCODING, "");	/* all that this libcurl can decode */
 	if (r->body == NULL)
@@ -201,6 +234,8 @@ classify(CURLcode code)
 	case CURLE_PARTIAL_FILE:
 	case CURLE_SEND_ERROR:
 	case CURLE_RECV_ERROR:
+	case CURLE_HTTP2:
+	case CURLE_HTTP2_STREAM:
 		return RMQ_UNAVAILABLE;
 	case CURLE_URL_MALFORMAT:
 	case CURLE_SSL_CACERT_BADFILE:
@@ -235,16 +270,23 @@ describe(CURLcode code, const char *details)
 }
 
 /*
- * Whether the server's certificate chain is untrusted.  A wrong host name gives the same error code, but leaves the
- * verification result at 0 (valid) or 1 (unset).
+ * Whether the server's certificate lacks a trusted CA.  Its other faults give the same error code, so the TLS library's
+ * result decides: an X509_V_ERR number of OpenSSL, or flags of GnuTLS, with which libcurl's text names the "CAfile".
  */
 static bool
-is_untrusted(CURLcode code)
+is_untrusted(CURLcode code, const char *details)
 {
+	enum { NO_ISSUER = 2, SELF_SIGNED = 18, SELF_SIGNED_IN_CHAIN = 19, NO_LOCAL_ISSUER = 20, LEAF_UNVERIFIED = 21 };
+	enum { GNUTLS_SIGNER_NOT_FOUND = 1 << 6 };
 	long result = 0;
 
+	if (code != CURLE_PEER_FAILED_VERIFICATION)
+		return false;
 	curl.getinfo(handle, CURLINFO_SSL_VERIFYRESULT, &result);
-	return code == CURLE_PEER_FAILED_VERIFICATION && result > 1;
+	if (strstr(details, "CAfile: ") != NULL)
+		return (result & GNUTLS_SIGNER_NOT_FOUND) != 0;
+	return result == NO_ISSUER || result == SELF_SIGNED || result == SELF_SIGNED_IN_CHAIN ||
+	    result == NO_LOCAL_ISSUER || result == LEAF_UNVERIFIED;
 }
 
 /* Newer versions of libcurl also report a proxy's refusal of CONNECT as a failure to connect. */
@@ -280,11 +322,13 @@ explain(CURLcode code, const char *details, struct rmq_error *error)
 	enum rmq_status status = classify(code);
 	const char *text = describe(code, details);
 
+	if (*alert != '\0')
+		return rmq_fail(error, RMQ_PROTOCOL, 0, "the server refuses TLS: %s", alert);
 	if (is_cut_handshake(code, details))
 		return rmq_fail(error, RMQ_UNAVAILABLE, 0, "the server closed the connection during the TLS handshake");
 	if (code == CURLE_PEER_FAILED_VERIFICATION && strstr(details, "not yet valid") != NULL)
 		return rmq_fail(error, status, 0, "certificate is not yet valid" RMQ_WRONG_CLOCK);
-	if (is_untrusted(code))
+	if (is_untrusted(code, details))
 		return rmq_fail(error, status, 0, "%s; pass the server's CA with --tls-ca, in one file with the "
 		    "broker's if they differ", text);
 	if (*proxy_variable == '\0')
@@ -325,6 +369,35 @@ perform(char details[CURL_ERROR_SIZE])
 	return first;
 }
 
+/*
+ * Under TLS 1.3, a server refuses a client's certificate, or the lack of one, after the handshake.  If its reset makes
+ * a write fail, libcurl never reads the alert.  This gets the alert into the trace on a connection that only reads.
+ */
+static void
+await_alert(int64_t end)
+{
+	CURL *probe = curl.duphandle(handle);
+	curl_socket_t fd = CURL_SOCKET_BAD;
+	int64_t left = end - rmq_now();
+	size_t len;
+	char byte;
+
+	if (probe == NULL)
+		return;
+	curl.setopt(probe, CURLOPT_ERRORBUFFER, (char *)NULL);
+	curl.setopt(probe, CURLOPT_CONNECT_ONLY, 1L);
+	curl.setopt(probe, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);	/* HTTP/2 begins with a write */
+	curl.setopt(probe, CURLOPT_TIMEOUT_MS, (long)left);
+	if (left > 0 && curl.perform(probe) == CURLE_OK) {
+		end = loop_earlier(end, rmq_now() + ALERT_MS);
+		curl.getinfo(probe, CURLINFO_ACTIVESOCKET, &fd);
+		while (curl.recv(probe, &byte, 1, &len) == CURLE_AGAIN && (left = end - rmq_now()) > 0)
+			if (poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, (int)left) != 1)
+				break;
+	}
+	curl.cleanup(probe);
+}
+
 bool
 http_send(const struct http_request *request, struct http_response *response, struct rmq_error *error)
 {
@@ -337,15 +410,14 @@ http_send(const struct http_request *request, struct http_response *response, st
 	if (handle == NULL)
 		load();
 	body.len = 0;
-	curl.setopt(handle, CURLOPT_URL, request->url);
-	curl.setopt(handle, CURLOPT_USERAGENT, "rmq-tools");
 	curl.setopt(handle, CURLOPT_CONNECTTIMEOUT_MS, (long)request->connect_timeout_ms);
 	curl.setopt(handle, CURLOPT_TIMEOUT_MS, (long)request->timeout_ms);
 	curl.setopt(handle, CURLOPT_WRITEFUNCTION, receive);
 	curl.setopt(handle, CURLOPT_WRITEDATA, error);
 	curl.setopt(handle, CURLOPT_ERRORBUFFER, details);
+	start_trace();
 	set_route(&connect_to, request->proxied);
-	set_method(request);
+	set_request(request);
 	set_login(request);
 	set_tls(request->broker);
 	code = perform(details);
@@ -356,6 +428,8 @@ http_send(const struct http_request *request, struct http_response *response, st
 		curl.setopt(handle, CURLOPT_TIMEOUT_MS, (long)left);
 		code = perform(details);
 	}
+	if (code == CURLE_SEND_ERROR && *alert == '\0' && strncasecmp(request->url, "https:", strlen("https:")) == 0)
+		await_alert(end);
 	*response = (struct http_response){ .body = { body.len, body.data }, .proxied = *proxy_variable != '\0',
 	    .timed_out = code == CURLE_OPERATION_TIMEDOUT,
 	    .tls_failed = code == CURLE_PEER_FAILED_VERIFICATION || code == CURLE_SSL_CONNECT_ERROR };
