@@ -226,3 +226,14 @@ step_refused(struct rmq *mq, struct step *s, const struct refusal *r)
 	}
 	return true;
 }
+
+bool
+step_drop_optional(struct rmq *mq, const struct rmq_error *e)
+{
+	struct step *s = mq->nawaited > 0 ? mq->awaited[0].step : NULL;
+
+	if (s == NULL || e->code == 0 || rmq_is_outage(e->status) || !step_sends_optional(s))
+		return false;
+	rmq_table_remove(s->history.arguments, s->request.optional);
+	return true;
+}

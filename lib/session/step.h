@@ -21,7 +21,7 @@ struct step_request {
 	enum rmq_declare declare;
 	const char	*queue, *exchange, *destination, *routing_key, *type;
 	const char	*accept;	/* the option that accepts a less durable queue */
-	const char	*optional;	/* an argument that is dropped if the declaration is denied */
+	const char	*optional;	/* an argument that is dropped if the declaration is refused */
 	rmq_type_advice	*type_advice;
 	bool		 durable, exclusive, auto_delete, internal, denied_will_do, no_stream, tell_made;
 };
@@ -47,7 +47,7 @@ struct step_history {
 	/*
 	 * The request's arguments, less an x-delivery-limit of -1 that a broker before RabbitMQ 4.0 would misread.  It
 	 * is not put back after that broker's upgrade, because the queue still exists without it.
-	 * The request's `optional' argument is removed after a denial.
+	 * The request's `optional' argument is removed after a refusal.
 	 */
 	struct rmq_table *arguments;
 	char		*difference;		/* the text of RMQ_DIFFERS, which is reported only once */
@@ -91,6 +91,7 @@ struct step_decision {
 
 /* step_decide.c: the first request of an attempt, and the action after a refusal */
 bool	step_starts_passive(const struct step *s);
+bool	step_sends_optional(const struct step *s);	/* whether its request has the optional argument */
 struct step_decision step_decide(const struct step *s, const struct refusal *r, const struct step_facts *facts);
 
 /* step.c */
@@ -103,5 +104,7 @@ void	step_set_cancelled(struct step *s, bool cancelled);	/* s may be NULL */
 bool	step_accepted(struct rmq *mq, struct step *s);	/* false if the reply was for the preceding look */
 /* Returns true if the set-up can continue on a new channel; otherwise the session has failed or is down. */
 bool	step_refused(struct rmq *mq, struct step *s, const struct refusal *r);
+/* If the broker closed the connection with e over a step that has an optional argument, drops it and returns true. */
+bool	step_drop_optional(struct rmq *mq, const struct rmq_error *e);
 
 #endif

@@ -14,6 +14,13 @@ step_starts_passive(const struct step *s)
 	    s->request.declare == RMQ_FIND_OR_MAKE && rmq_table_count(s->history.arguments) == 0);
 }
 
+bool
+step_sends_optional(const struct step *s)
+{
+	return !s->attempt.passive && s->request.optional != NULL &&
+	    rmq_table_has(s->history.arguments, s->request.optional);
+}
+
 static bool
 may_create_after_look(const struct step *s)
 {
@@ -29,9 +36,7 @@ denied(const struct step *s, const struct step_facts *facts)
 	if (s->attempt.passive) {
 		if (q->denied_will_do || facts->checked_by_use || (q->kind == STEP_EXCHANGE && facts->publishes))
 			return (struct step_decision){ STEP_SKIP, STEP_DENIED };
-	} else if (q->optional != NULL && rmq_table_has(s->history.arguments, q->optional))
-		return (struct step_decision){ STEP_DECLARE, STEP_OPTIONAL };
-	else if (q->declare == RMQ_FIND_OR_MAKE && q->denied_will_do)
+	} else if (q->declare == RMQ_FIND_OR_MAKE && q->denied_will_do)
 		return (struct step_decision){ STEP_SKIP, STEP_DENIED };
 	else if (q->declare == RMQ_MAKE_OR_FIND || (may_create_after_look(s) && !step_starts_passive(s)))
 		return (struct step_decision){ STEP_LOOK, STEP_DENIED };
@@ -95,6 +100,8 @@ step_decide(const struct step *s, const struct refusal *r, const struct step_fac
 		return (struct step_decision){ STEP_RECONNECT, STEP_OTHER, RMQ_UNAVAILABLE };
 	if (s->attempt.look_first)
 		return (struct step_decision){ STEP_DECLARE, r->code == AMQP_NOT_FOUND ? STEP_MISSING : STEP_OTHER };
+	if (step_sends_optional(s))
+		return (struct step_decision){ STEP_DECLARE, STEP_OPTIONAL };
 	if (s->request.declare == RMQ_MAKE_IF_ALLOWED &&
 	    (r->code == AMQP_ACCESS_REFUSED || r->code == AMQP_PRECONDITION_FAILED))
 		return (struct step_decision){ STEP_SKIP, STEP_OPTIONAL };

@@ -18,6 +18,8 @@ usage: proxy.py                 one connection, and no other one after it
                                 first or about the N-th time, and prints "stalling" on standard error
        proxy.py --outage CLASS.METHOD[@N][:SECS]  once: cuts the connection at that point, and stalls new ones so long
        proxy.py --ignore TEXT   the broker ignores arguments with this in their name, as RabbitMQ 3.9 does a stream offset
+       proxy.py --refuse-dlx CODE  the broker refuses every dead-letter exchange with this reply code; from 500 on,
+                                it closes the connection
        proxy.py --quorum refuse|ignore  as a cluster without a majority: the declaration of a quorum queue closes the
                                 connection with an internal error, or is never answered
        proxy.py --rate BYTES    a thin link: each connection carries so many bytes a second in each direction
@@ -39,6 +41,7 @@ import urllib.parse
 
 METHOD, HEADER, HEARTBEAT = 1, 2, 8
 CONNECTION_OPEN_OK, CHANNEL_CLOSE, CONSUME_OK, DELIVER = (10, 41), (20, 40), (60, 21), (60, 60)
+CONNECTION_CLOSE = 10, 50
 QUEUE_DECLARE_OK, QUEUE_DELETE, ACK, REJECT, NACK = (50, 11), (50, 40), (60, 80), (60, 90), (60, 120)
 
 
@@ -358,6 +361,28 @@ class NoQuorum(Silence):
         return passed
 
 
+class RefuseDLX(Silence):
+    """Gives the argument a type that the broker refuses, and replaces the code of that refusal."""
+
+    def __init__(self, code: str) -> None:
+        self.code, self.rest = int(code), b""
+
+    def requests(self, data: bytes) -> bytes:
+        return data.replace(b"x-dead-letter-exchangeS", b"x-dead-letter-exchangex")
+
+    def __call__(self, data: bytes) -> bytes:
+        passed = b""
+        self.rest += data
+        while (size := self.size()) <= len(self.rest):
+            frame, self.rest = bytearray(self.rest[:size]), self.rest[size:]
+            if b"x-dead-letter-exchange" in frame:
+                struct.pack_into(">H", frame, 11, self.code)
+                if self.code >= 500:
+                    struct.pack_into(">HIHH", frame, 1, 0, size - 8, *CONNECTION_CLOSE)
+            passed += frame
+        return passed
+
+
 class Throttle:
     """Delays each piece by the time that it takes at the given rate."""
 
@@ -401,6 +426,10 @@ def main():
         if how == "--quorum":
             no_quorum = NoQuorum(value)
             connect(client, no_quorum, no_quorum.requests)
+            continue
+        if how == "--refuse-dlx":
+            refusal = RefuseDLX(value)
+            connect(client, refusal, refusal.requests)
             continue
         if how == "--trace":
             counted = set()

@@ -76,6 +76,23 @@ arguments() { "$broker" ctl list_queues -p "$VHOST" name arguments | grep '^amq[
 }
 
 # bats test_tags=newbroker
+@test "a read-only listener gives up its own dead-letter exchange after any refusal, but not the user's" {
+	local row
+	for row in 404:67 406:78 530:77; do # the broker's reply code, and the exit status for it
+		spawn_proxy --refuse-dlx "${row%:*}"
+		start_listener --read-only -u "$through$vhost" -c 1
+		publish_pika "$x" '' hello
+		expect_status 0 listener
+		grep 'Received hello' listener.out
+		[ ! -s listener.err ]
+		run "-${row#*:}" receive --read-only -u "$through$vhost" -e "$x" --arg x-dead-letter-exchange=mine
+		[[ $output == *x-dead-letter-exchange* ]]
+		end_spawned
+		rm proxy.* listener.*
+	done
+}
+
+# bats test_tags=newbroker
 @test "a refused deletion of the temporary queue changes no status" {
 	need_control ctl vhosts
 	add_guest "$user" '.*' '.*' '.*'

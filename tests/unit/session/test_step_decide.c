@@ -37,6 +37,15 @@ static const struct row {
 	{ { STEP_QUEUE, RMQ_MAKE_IF_ALLOWED }, { 0 }, { 0 }, &denied, { STEP_SKIP, STEP_OPTIONAL } },
 	{ { STEP_QUEUE, RMQ_MAKE_IF_ALLOWED }, { 0 }, { 0 }, &transient, { STEP_SKIP, STEP_OPTIONAL } },
 	{ { STEP_QUEUE, RMQ_MAKE_IF_ALLOWED }, { 0 }, { 0 }, &locked, { STEP_RECONNECT, STEP_LOCKED, RMQ_CONFIG } },
+	/* An optional argument. */
+	{ { STEP_QUEUE, RMQ_MAKE, .optional = "x-expires" }, { 0 }, { 0 }, &denied,
+	    { STEP_DECLARE, STEP_OPTIONAL }, "x-expires" },
+	{ { STEP_QUEUE, RMQ_MAKE, .optional = "x-expires" }, { 0 }, { 0 }, &invalid,
+	    { STEP_DECLARE, STEP_OPTIONAL }, "x-expires" },
+	{ { STEP_QUEUE, RMQ_MAKE, .optional = "x-expires" }, { 0 }, { .temporary = true }, &denied,
+	    { STEP_RECONNECT, STEP_OTHER, RMQ_UNAVAILABLE }, "x-expires" },
+	{ { STEP_QUEUE, RMQ_MAKE, .optional = "x-expires" }, { 0 }, { 0 }, &denied,
+	    { STEP_FAIL, STEP_DENIED, RMQ_DENIED }, "x-max-length" },
 	/* Missing permissions. */
 	{ { STEP_QUEUE, RMQ_FIND }, { .passive = true }, { .publishes = true }, &denied,
 	    { STEP_FAIL, STEP_DENIED, RMQ_DENIED } },
@@ -55,10 +64,6 @@ static const struct row {
 	{ { STEP_QUEUE, RMQ_MAKE_OR_FIND, .denied_will_do = true }, { 0 }, { 0 }, &denied, { STEP_LOOK, STEP_DENIED } },
 	{ { STEP_QUEUE, RMQ_MAKE, .denied_will_do = true }, { 0 }, { 0 }, &denied,
 	    { STEP_FAIL, STEP_DENIED, RMQ_DENIED } },
-	{ { STEP_QUEUE, RMQ_MAKE, .optional = "x-expires" }, { 0 }, { 0 }, &denied,
-	    { STEP_DECLARE, STEP_OPTIONAL }, "x-expires" },
-	{ { STEP_QUEUE, RMQ_MAKE, .optional = "x-expires" }, { 0 }, { 0 }, &denied,
-	    { STEP_FAIL, STEP_DENIED, RMQ_DENIED }, "x-max-length" },
 	{ { STEP_BIND, RMQ_FIND_OR_MAKE }, { 0 }, { .checked_by_use = true }, &denied,
 	    { STEP_FAIL, STEP_DENIED, RMQ_DENIED } },
 	/* A missing queue or exchange. */
