@@ -12,6 +12,9 @@
 #include <rmq.h>
 
 #define PAUSE_DELAYS "rmq-delay."	/* what is declared for `send --delay' begins with it */
+#define PAUSE_TIMER PAUSE_DELAYS "%us"	/* the format for a queue that all destinations share; see publish/delay.h */
+#define PAUSE_TO_QUEUE PAUSE_DELAYS "queue."	/* these two begin the name of a destination's own queue */
+#define PAUSE_TO_EXCHANGE PAUSE_DELAYS "exchange."
 
 struct pause {
 	const char	*queue;

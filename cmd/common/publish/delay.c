@@ -23,7 +23,7 @@ name_of(int power, char name[SIZE])
 	if (power < 0)
 		strlcpy(name, PAUSE_DELAYS "due", SIZE);
 	else
-		snprintf(name, SIZE, PAUSE_DELAYS "%us", 1U << power);
+		snprintf(name, SIZE, PAUSE_TIMER, 1U << power);
 	return name;
 }
 
@@ -84,8 +84,8 @@ static int
 name_destination(const struct target *target, char name[SIZE])
 {
 	if (*target->exchange == '\0')
-		return snprintf(name, SIZE, PAUSE_DELAYS "queue.%s", target->routing_key);
-	return snprintf(name, SIZE, PAUSE_DELAYS "exchange.%s/%s", target->exchange, target->routing_key);
+		return snprintf(name, SIZE, PAUSE_TO_QUEUE "%s", target->routing_key);
+	return snprintf(name, SIZE, PAUSE_TO_EXCHANGE "%s/%s", target->exchange, target->routing_key);
 }
 
 const char *

@@ -74,3 +74,25 @@ info_add_bindings(json_t *report, const json_t *row)
 	info_add_dead_letters(report, json_is_array(bindings) && json_array_size(bindings) == own);
 	text_set(report, "return_exchange", return_exchange);
 }
+
+enum matching
+info_dead_letters_into(const json_t *source, const json_t *report)
+{
+	const char *key = json_string_value(info_setting(source, "dead-letter-routing-key"));
+	const struct matching_message message = { .key = key != NULL ? key : "#", .is_pattern = key == NULL };
+	enum matching best = MATCHING_NEVER, match;
+	const json_t *binding;
+	size_t i;
+
+	if (info_setting_is(source, "dead-letter-exchange", "") &&
+	    info_setting_is(source, "dead-letter-routing-key", text_member(report, "queue")))
+		return MATCHING_ALWAYS;
+	json_array_foreach(json_object_get(report, "bindings"), i, binding) {
+		const char *name = text_member(binding, "exchange");
+
+		if (info_setting_is(source, "dead-letter-exchange", name) &&
+		    (match = matching_test(text_member(objects_exchange(name), "type"), binding, message)) > best)
+			best = match;
+	}
+	return best;
+}

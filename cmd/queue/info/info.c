@@ -37,58 +37,6 @@ string_or_null(const char *text)
 	return string != NULL ? string : json_null();
 }
 
-/*
- * Whether the API agrees that a queue is empty.  AMQP also reports no messages and no consumers for a replicated queue
- * that is busy or has no leader, and verifying that over AMQP would take a basic.get.
- */
-static bool
-confirms_zero(const json_t *row)
-{
-	size_t online = json_array_size(json_object_get(row, "online"));
-
-	return strcmp(text_member(row, "type"), "classic") == 0 ||
-	    (2 * online > json_array_size(json_object_get(row, "members")) && row_number(row, "messages_ready") <= 0);
-}
-
-/* Overwrites the API's counts with current ones from AMQP; false if that fails.  Sets *e to AMQP's answer, or zeros. */
-static bool
-recount(struct order_session *s, const json_t *row, struct row *counts, struct rmq_event *e)
-{
-	*e = (struct rmq_event){ 0 };
-	if (!row_is_countable(row) || s->late || rmq_failed(s->mq))
-		return false;
-	rmq_look_at_queue(s->mq, counts->name);
-	if (!order_answer(s, e) || e->code != 0 || (e->count == RMQ_COUNT_UNKNOWN && !confirms_zero(row)))
-		return false;
-	counts->metrics[ROW_READY] = e->messages;
-	if (strcmp(counts->type, "stream") != 0)
-		counts->metrics[ROW_CONSUMERS] = e->consumers;
-	return true;
-}
-
-/*
- * Returns the API's counts, preferring the totals that RabbitMQ 4.0 and later give without statistics.  A total of zero
- * is reliable only for a classic queue.
- */
-static struct row
-sampled_counts(const char *name, const json_t *row, bool *live)
-{
-	struct row counts = row_from_api(name, row);
-	json_t *totals;
-
-	if (!json_is_object(row) || statistics_is_down(row))
-		return counts;
-	totals = lookup_row("queues", name, "disable_stats=true&enable_queue_totals=true");
-	if (row_number(totals, "messages") >= (strcmp(counts.type, "classic") == 0 ? 0 : 1)) {
-		counts.metrics[ROW_READY] = row_number(totals, "messages_ready");
-		counts.metrics[ROW_UNACKED] = row_number(totals, "messages_unacknowledged");
-		counts.held = (double)statistics_held(totals);
-		*live = strcmp(counts.type, "classic") == 0;
-	}
-	json_decref(totals);
-	return counts;
-}
-
 static json_t *
 oldest_age(const json_t *row, const struct row *counts)
 {
@@ -141,7 +89,7 @@ add_related(json_t *related, struct order_session *s, const char *name, const js
 	struct rmq_event e;
 	json_t *queue;
 
-	if (!recount(s, row, &counts, &e) && e.code != 0 && !json_is_object(row))
+	if (!info_recount(s, row, &counts, &e) && e.code != 0 && !json_is_object(row))
 		return;
 	queue = row_json(&counts);
 	text_set(queue, "type", string_or_null(text_member(row, "type")));
@@ -253,15 +201,17 @@ explain_missing_details(json_t *report, const json_t *row)
 	if (!info_all_have_channels(json_object_get(row, "consumer_details")))
 		add_missing(report, "The broker counts no deliveries or acks for a consumer without a channel, as with "
 		    "AMQP 1.0.");
+	if (json_is_object(row) && lookup_timed_out())
+		add_missing(report, "The management API did not answer every request in time, so the rest is unknown.");
 }
 
 static int
 report_on(struct order_session *s, const char *name, const json_t *row)
 {
 	bool live = false;
-	struct row counts = sampled_counts(name, row, &live);
+	struct row counts = info_sampled_counts(name, row, &live);
 	struct rmq_event e;
-	bool current = recount(s, row, &counts, &e);
+	bool current = info_recount(s, row, &counts, &e);
 	json_t *report, *alarms;
 
 	if (s->late || rmq_failed(s->mq))
@@ -280,12 +230,11 @@ report_on(struct order_session *s, const char *name, const json_t *row)
 	info_add_bindings(report, row);
 	info_add_consumers(report, row, live);
 	row_add_held(report, &counts);
+	info_add_delayed_sends(report, s, json_is_object(row));
 	text_set(report, "full", info_is_full(report, row));
 	text_set(report, "alarms", alarms);
 	explain_missing_rates(report, row);
 	explain_missing_details(report, row);
-	if (json_is_object(row) && lookup_timed_out())
-		add_missing(report, "The management API did not answer every request in time, so the rest is unknown.");
 	info_diagnose(report);
 	if (json)
 		text_print_json(json_incref(report), isatty(STDOUT_FILENO));

@@ -221,6 +221,12 @@ print_counts(const json_t *report)
 	if (json_integer_value(json_object_get(report, "held")) > 0)
 		print_line("held", "{held}[{?messages_delayed}, delayed {messages_delayed}]"
 		    "[{?messages_dlx}, dead letters {messages_dlx}]", report);
+	if (row_number(report, "delayed_sends") > 0)
+		print_line("send --delay", "{delayed_sends} on the way", report);
+	else if (row_number(report, "delayed_sends") < 0)
+		print_line("send --delay", "unknown[{?delayed_sends_min}, at least {delayed_sends_min}]"
+		    "[{?delayed_sends_max}, at most {delayed_sends_max} (other destinations share rmq-delay.*)]",
+		    report);
 }
 
 /* Prints `start' and the subjects as one sentence, or nothing if there are no subjects. */

@@ -10,6 +10,15 @@
 
 #include <jansson.h>
 
+#include "management/matching.h"
+#include "order/order.h"
+#include "queue/row.h"
+
+/* Overwrites the API's counts with current ones from AMQP; false if that fails.  Sets *e to AMQP's answer, or zeros. */
+bool	 info_recount(struct order_session *s, const json_t *row, struct row *counts, struct rmq_event *e);
+/* Returns the API's counts, and sets *live if they are current. */
+struct row info_sampled_counts(const char *name, const json_t *row, bool *live);
+
 /* Sets "policy", "operator_policy" (false: none) and "settings", which maps names to a value and its source. */
 void	 info_add_settings(json_t *report, const json_t *row);
 json_t	*info_setting(const json_t *report, const char *name);	/* a queue setting's value, or NULL */
@@ -27,6 +36,10 @@ json_t	*info_is_full(const json_t *report, const json_t *row);
 void	 info_add_bindings(json_t *report, const json_t *row);
 /* Sets "dead_letters".  `unbound' says that the queue has no binding, so messages arrive with its name as their key. */
 void	 info_add_dead_letters(json_t *report, bool unbound);
+/* Whether the dead letters of a queue with the settings of `source' reach this one through a single exchange. */
+enum matching info_dead_letters_into(const json_t *source, const json_t *report);
+/* Sets "delayed_sends" and its bounds, "delayed_sends_min" and "delayed_sends_max"; needs the bindings. */
+void	 info_add_delayed_sends(json_t *report, struct order_session *s, bool has_api);
 
 /* Sets the members about consumers.  `live' says that the report's "unacked" is current, not a sample. */
 void	 info_add_consumers(json_t *report, const json_t *row, bool live);
