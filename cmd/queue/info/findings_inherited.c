@@ -12,35 +12,33 @@
 #include <rmq.h>
 
 #include "management/lookup.h"
-#include "management/matching.h"
 #include "management/text.h"
+#include "message/pause.h"
+#include "message/retry_name.h"
 #include "queue/info/findings.h"
 #include "queue/info/objects.h"
 #include "queue/info/report.h"
-
-static bool
-dead_letters_into(const json_t *source, const json_t *report)
-{
-	const char *key = json_string_value(info_setting(source, "dead-letter-routing-key"));
-	const struct matching_message message = { .key = key != NULL ? key : "#", .is_pattern = key == NULL };
-	const json_t *binding;
-	size_t i;
-
-	json_array_foreach(json_object_get(report, "bindings"), i, binding) {
-		const char *name = text_member(binding, "exchange");
-
-		if (info_setting_is(source, "dead-letter-exchange", name) &&
-		    matching_test(text_member(objects_exchange(name), "type"), binding, message) != MATCHING_NEVER)
-			return true;
-	}
-	return info_setting_is(source, "dead-letter-exchange", "") &&
-	    info_setting_is(source, "dead-letter-routing-key", text_member(report, "queue"));
-}
+#include "queue/row.h"
 
 /*
- * Returns the delivery limit of the queue in `row' if its dead letters can reach the reported queue, or else -1.  A
- * queue with a TTL is taken for a delay queue, which delivers nothing.
+ * Whether messages only wait in the queue, and so never reach its delivery limit.  Our own delay queues are known by
+ * their names, even after a peek.  A work queue can have a TTL too, but it has consumers or has delivered messages.
  */
+static bool
+only_delays(const json_t *source, const char *name, const char *target)
+{
+	const json_t *row;
+
+	if (!info_has_limit(source, "message-ttl"))
+		return false;
+	if (retry_name_delay(name, target) >= 0 || strncmp(name, PAUSE_DELAYS, strlen(PAUSE_DELAYS)) == 0)
+		return true;
+	row = objects_queue(name);
+	return row_number(row, "consumers") <= 0 &&
+	    row_number(json_object_get(row, "message_stats"), "deliver_get") <= 0;
+}
+
+/* Returns the delivery limit of the queue in `row' if messages that exceed it can reach the reported queue, or -1. */
 static json_int_t
 source_limit(const json_t *row, const json_t *report)
 {
@@ -49,7 +47,8 @@ source_limit(const json_t *row, const json_t *report)
 
 	info_add_settings(source, row);
 	limit = info_delivery_limit(source);
-	if (limit < 0 || info_has_limit(source, "message-ttl") || !dead_letters_into(source, report))
+	if (limit < 0 || info_dead_letters_into(source, report) == MATCHING_NEVER ||
+	    only_delays(source, text_member(row, "name"), text_member(report, "queue")))
 		limit = -1;
 	json_decref(source);
 	return limit;
