@@ -78,6 +78,18 @@ arrived() { receive -u "$NEW" -q "$1" --until-done -F '%r:%s\n' | paste -sd ' ';
 	[ "$(arrived orders | tr ' ' '\n' | sort | xargs)" = 'order.new:held order.new:ready' ]
 }
 
+@test "the recipe fails while a delayed message is on its way to the old queue, but not for one to another queue" {
+	copy_topology
+	sed '/queue wait/s/rmq .*orders[.a-z]*/true/' messages >without_waits # they are slow, and see no delayed message
+	queue declare unrelated
+	send -q unrelated --delay 1024 later
+	sh without_waits
+	order --delay 1024 later
+	run -1 sh without_waits
+	queue purge rmq-delay.1024s
+	await 60 sh without_waits
+}
+
 @test "the target has its own login, which neither a dry run nor a read-only context checks" {
 	[[ $AMQP_URL =~ //([^:]*):([^@]*)@ ]]
 	local user=${BASH_REMATCH[1]} password=${BASH_REMATCH[2]}
