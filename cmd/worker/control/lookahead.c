@@ -2,7 +2,10 @@
 /* See lookahead.h. */
 #include "worker/control/lookahead.h"
 
-enum { SPAN_MS = 20, LONG_SPANS = 5, BACKOFF_MS = 1000, MAX_PER_SLOT = 32, STEP = 8 };
+enum { SPAN_MS = 20, LONG_SPANS = 5, BACKOFF_MS = 1000, STEP = 8 };
+
+/* Limits on the extra prefetch for each slot that starts commands.  About 40 can start in 20 ms. */
+enum { MAX_PER_SLOT = 32, MAX_PER_SLOT_SLOW_LINK = 64 };
 
 /* Limits on the extra prefetch of resident handlers.  A broker is near if a round trip takes less than FAR_MS. */
 enum { MAX_COUNTED = 64, MAX_NEAR = 1024, MAX_FAR = 4096, FAR_MS = 2, MAX_BYTES = 4 * 1024 * 1024 };
@@ -59,7 +62,7 @@ maximum(const struct lookahead *l)
 	while (n > 1 && l->body_size > MAX_BYTES / n)
 		n /= 2;
 	if (!l->resident)
-		n = MAX_PER_SLOT * l->load;
+		n = (is_slow_link(l) ? MAX_PER_SLOT_SLOW_LINK : MAX_PER_SLOT) * l->load;
 	return l->capacity > 0 && l->capacity / (l->body_size + 1) < n ? (size_t)(l->capacity / (l->body_size + 1)) : n;
 }
 

@@ -36,10 +36,33 @@ test_counted_limit_grows_with_the_distance(void **state)
 	assert_in_range(limit(20, true, 1 << 20), 1, 4);
 }
 
+/* The estimate for one slot that has started four commands in each ms. */
+static size_t
+spawned_limit(int64_t round_trip_ms)
+{
+	struct lookahead l = { .load = 1, .round_trip_ms = round_trip_ms };
+
+	for (int i = 0; i < 4000; i++)
+		lookahead_job_ended(&l, i / 4);
+	return l.estimate;
+}
+
+static void
+test_a_slow_link_doubles_the_limit_for_commands(void **state)
+{
+	(void)state;
+	assert_int_equal(spawned_limit(0), 32);
+	assert_int_equal(spawned_limit(9), 32);
+	assert_int_equal(spawned_limit(20), 64);
+}
+
 int
 main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(test_counted_limit_grows_with_the_distance) };
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_counted_limit_grows_with_the_distance),
+		cmocka_unit_test(test_a_slow_link_doubles_the_limit_for_commands),
+	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
