@@ -94,7 +94,7 @@ def steps(bench: Any) -> str:
         for name in chosen(bench):
             times = [(count, 1e3 * median(time_runs(bench, name, [], count, turns)[name], "wall"))
                      for count in MANY_SIZES]
-            smaller, larger = max(pairwise(times), key=lambda pair: pair[0][1] / pair[1][1])
-            rows.append([f"{name}, {kind}", *smaller, *larger, smaller[1] / larger[1]])
+            factor, smaller, larger = max((a[1] / b[1], a, b) for a, b in pairwise(times))
+            rows.append([f"{name}, {kind}", *smaller, *larger, factor])
     bench.broker.queue("delete", NEXT)
     return f"{table(['the worst step', 'messages', 'ms', 'next size', 'ms', 'x'], rows)}{bench.note(turns)}"

@@ -76,6 +76,18 @@ fails() { # STATUS BEHAVIOUR REASON
 	run -0 "${list[@]}" --tls-cert tls/client.pem --tls-key tls/client.key
 }
 
+@test "an expired client certificate is not blamed on the server's under TLS 1.2" {
+	"$broker" certs tls
+	chmod 600 tls/*.key
+	listener=OPENSSL-LISTEN:0,bind=127.0.0.1,fork,max-version=TLS1.2,cafile=tls/ca.pem,cert=tls/server.pem,key=tls/server.key
+	spawn secure socat -d -d "$listener" "TCP:${api#*//}"
+	await_log 'listening on' secure.err
+	list=(queue list --tls-ca tls/ca.pem --management-url "https://127.0.0.1:$(sed -n '/listening on/{s/.*://p;q}' secure.err)")
+	run -76 "${list[@]}" --tls-cert tls/server-expired.pem --tls-key tls/server-expired.key
+	[[ $output == *': the server refuses TLS: '* ]]
+	run -0 "${list[@]}" --tls-cert tls/client.pem --tls-key tls/client.key
+}
+
 @test "a reset after the TLS handshake is temporary if the server sends no alert" {
 	"$broker" certs tls
 	spawn closer /usr/bin/python3 -c "import socket, ssl, struct

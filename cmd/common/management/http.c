@@ -112,7 +112,10 @@ receive(char *data, size_t size, size_t count, void *error)
 	return 0;
 }
 
-/* OpenSSL's error ends like "SSL routines::tlsv13 alert certificate required"; that of GnuTLS names no alert. */
+/*
+ * OpenSSL's error ends like "SSL routines::tlsv13 alert certificate required"; that of GnuTLS names no alert.  libcurl
+ * reports one alert of the handshake, that for an expired certificate, as a failed verification without a reason.
+ */
 static void
 note_alert(const char *line)
 {
@@ -122,6 +125,8 @@ note_alert(const char *line)
 		sscanf(reason, " alert %63[^,\n]", alert);
 	else if ((reason = strstr(line, "A TLS fatal alert")) != NULL)
 		sscanf(reason, "%63[^.\n]", alert);
+	else if (strcmp(line, "SSL certificate verification failed\n") == 0)
+		strlcpy(alert, "certificate expired", sizeof alert);
 }
 
 /*
