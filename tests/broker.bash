@@ -10,7 +10,14 @@
 #
 # Run by hand, a file uses the broker that scripts/broker has up, and the programs in RMQ_BIN, default build/dev/bin.
 
-tests=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+# tests/harness/run-bats changes the locale only for bats' own start.
+if [ -n "${RMQ_LC_ALL+set}" ]; then
+	LC_ALL=$RMQ_LC_ALL
+	[ -n "$LC_ALL" ] || unset LC_ALL
+	unset RMQ_LC_ALL
+fi
+
+tests=$(cd "${BASH_SOURCE[0]%/*}" && pwd)
 broker=$tests/../scripts/broker
 PATH=${RMQ_BIN:-$tests/../build/dev/bin}:$PATH:$tests/helpers
 spawned=()
@@ -21,20 +28,13 @@ least_wait=60
 . "$tests/harness/entry.bash"
 # shellcheck source=tests/harness/sanitizers.bash
 . "$tests/harness/sanitizers.bash"
+# shellcheck source=tests/harness/tracing.bash
+. "$tests/harness/tracing.bash"
 
 # Each case loads this file again, and inherits the environment of setup_file.
 if [ -z "${RMQ_ENTRY:-}" ]; then
 	enter_tests
 	log_sanitizer_reports
-fi
-
-# Before each command, bats' trap takes a dozen steps to find out whether to trace it. Most commands are bats' own,
-# which it never traces, so leaving the trap out for them saves a tenth or more of a file's CPU time.
-if setup_tracing=$(declare -f bats_setup_tracing); then
-	# shellcheck disable=SC2016 # for the trap
-	is_bats='[[ $BASH_SOURCE == "$BATS_ROOT"/lib* ]]'
-	eval "${setup_tracing/bats_debug_trap /$is_bats || bats_debug_trap }"
-	[ "${BATS_TEST_NAME:-}" != source ] || bats_setup_tracing # newer versions already trace while they list the cases
 fi
 
 # Seeds every generator; scripts/test --soak chooses a new one.
@@ -121,14 +121,22 @@ poll() { # SECS COMMAND...
 
 # Wait until a line of a file matches a basic regular expression.
 await_log() { # PATTERN FILE [SECS]
-	await "${3:-10}" grep -qs -e "$1" "$2" && return
+	await "${3:-10}" file_matches "$1" "$2" && return
 	cat "$2" >&2
 	return 1
 }
 
+# An empty file needs no process. Those in /proc only seem empty.
+file_matches() { # PATTERN FILE
+	[[ ! -f $2 || -s $2 || $2 == /proc/* ]] && grep -qs -e "$1" "$2"
+}
+
 # Has a process ended, also where the first process does not wait for orphans?
 gone() { # PID
-	! kill -0 "$1" 2>/dev/null || grep -qs '^State:.Z' "/proc/$1/status"
+	local fields=''
+	kill -0 "$1" 2>/dev/null || return 0
+	read -r -d '' fields 2>/dev/null <"/proc/$1/status" || :
+	[[ $fields == *$'\nState:\tZ'* ]]
 }
 
 await_end() { # PID [SECS]
@@ -253,7 +261,7 @@ peer() { # COMMAND ARG...
 
 # scripts/test starts tests/helpers/peer_server.py, which cannot read our standard input.
 ask_peer() { # COMMAND ARG...
-	local error
+	local error answer
 	if [[ -z ${RMQ_PEER_PORT:-} || ${4:-} == - ]]; then
 		/usr/bin/python3 "$tests/helpers/peer.py" "$@"
 		return
@@ -261,7 +269,10 @@ ask_peer() { # COMMAND ARG...
 	{
 		printf '%s\0' $# "$AMQP_URL" "$@" >&0
 		IFS='' read -r -d '' error || error="peer: $1: no answer"
-		cat
+		case $1 in
+		get* | subscribe) cat ;; # bodies can be large or binary
+		*) IFS='' read -r -d '' answer || printf %s "$answer" ;;
+		esac
 	} <>"/dev/tcp/127.0.0.1/$RMQ_PEER_PORT" || return
 	[ -z "$error" ] || { echo "$error" >&2; return 1; }
 }
