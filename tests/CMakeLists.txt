@@ -35,6 +35,20 @@ if(CMOCKA_VERSION VERSION_GREATER_EQUAL 2)
   add_compile_definitions(CMOCKA_DISABLE_DEPRECTATION_WARNINGS) # as 2.0.1 spells it
 endif()
 
+# Every sanitized program starts faster with this filter of its globals.
+if(HAVE_STATIC_SANITIZERS AND SANITIZE MATCHES address AND CMAKE_C_COMPILER_ID STREQUAL GNU)
+  add_library(asan_globals OBJECT harness/asan_globals.c)
+  target_compile_options(asan_globals PRIVATE -O2)
+  set(filter $<TARGET_OBJECTS:asan_globals> -Wl,--wrap=__asan_register_globals,--wrap=__asan_unregister_globals)
+  target_link_libraries(flags INTERFACE "$<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:${filter}>")
+  unset(filter)
+  add_executable(overflow_global harness/overflow_global.c)
+  target_link_libraries(overflow_global PRIVATE flags)
+  set_target_properties(overflow_global PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
+  add_test(NAME harness_globals COMMAND overflow_global)
+  set_tests_properties(harness_globals PROPERTIES LABELS "harness;core" PASS_REGULAR_EXPRESSION global-buffer-overflow)
+endif()
+
 if(CMOCKA_FOUND)
   add_subdirectory(unit)
 endif()
