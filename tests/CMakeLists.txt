@@ -120,7 +120,7 @@ function(add_bats_test file file_tags test_tags)
     set_tests_properties(${name} PROPERTIES RESOURCE_GROUPS brokers:1)
   elseif(stem MATCHES "_cluster$")
     set(cost 300000)
-    set_tests_properties(${name} PROPERTIES RESOURCE_LOCK cluster PROCESSORS 4) # three nodes and their clients
+    set_tests_properties(${name} PROPERTIES RESOURCE_LOCK cluster PROCESSORS 5) # three nodes and their clients
   else()
     set_tests_properties(${name} PROPERTIES RESOURCE_LOCK ${stem}) # its groups share names of users
   endif()
@@ -153,10 +153,13 @@ set_tests_properties(conservation_compare.slow conservation_conservation.slow PR
 set_tests_properties(compat_compat.slow endings_table.slow faults_memory.slow tools_static.slow lint_scripts
   PROPERTIES COST 140000)
 set_tests_properties(healthy_days.slow tools_scan.slow tools_worker_stall.slow topologies_topologies.slow
-  conservation_progress.slow PROPERTIES COST 110000)
-set_tests_properties(hostile_hostile.slow PROPERTIES PROCESSORS 4) # it plays many scenes at once
+  conservation_progress.slow tools_memory_peaks.slow tools_worker_progress.slow faults_no_confirm.slow
+  PROPERTIES COST 110000)
+# These are the longest on RabbitMQ 4.3, and are skipped before it.
+set_tests_properties(faults_exhausted faults_exhausted_held PROPERTIES COST 250000)
+set_tests_properties(hostile_hostile.slow PROPERTIES PROCESSORS 5) # it plays many scenes at once
 set_tests_properties(sweep_calls.slow PROPERTIES COST 110000 PROCESSORS 2) # it plays several cells at once
-set_tests_properties(sweep_calls.soak PROPERTIES COST 200000 PROCESSORS 4 TIMEOUT 7200)
+set_tests_properties(sweep_calls.soak PROPERTIES COST 200000 PROCESSORS 5 TIMEOUT 7200)
 
 add_test(NAME soak_fuzz COMMAND ${PROJECT_SOURCE_DIR}/scripts/fuzz 600)
 add_test(NAME soak_planted COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/planted/run)
@@ -175,3 +178,4 @@ set(timing ${others})
 list(FILTER timing INCLUDE REGEX "[.]timing$")
 list(REMOVE_ITEM others ${timing})
 set_tests_properties(${timing} PROPERTIES DEPENDS "${others}" PROCESSORS 2)
+set_property(TEST ${timing} APPEND PROPERTY RESOURCE_GROUPS timing:1) # harness/brokers.json has four of them
