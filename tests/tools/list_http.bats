@@ -84,7 +84,7 @@ fails() { # STATUS BEHAVIOUR REASON
 	await_log 'listening on' secure.err
 	list=(queue list --tls-ca tls/ca.pem --management-url "https://127.0.0.1:$(sed -n '/listening on/{s/.*://p;q}' secure.err)")
 	run -76 "${list[@]}" --tls-cert tls/server-expired.pem --tls-key tls/server-expired.key
-	[[ $output == *': the server refuses TLS: '* ]]
+	[[ $output == *': the server refuses TLS: certificate expired' && $output != *'SSL certificate verification failed'* ]]
 	run -0 "${list[@]}" --tls-cert tls/client.pem --tls-key tls/client.key
 }
 
