@@ -48,7 +48,8 @@ void
 drain_delivered(struct drain *d)
 {
 	d->credit--;
-	d->awaited -= d->awaited > 0;
+	if (d->awaited > 0)
+		d->awaited--;
 }
 
 /* True if all messages of a positive count have arrived since. */

@@ -111,6 +111,7 @@ void	peer_handshake(struct peer *);			/* as far as open-ok */
 void	peer_channel(struct peer *);			/* channel.open, confirm.select, and their answers */
 void	peer_ready(struct peer *);			/* all of this, and RMQ_READY */
 void	peer_declared(struct peer *, const char *queue);
+void	peer_counted(struct peer *, uint32_t messages);	/* expects a count of queue "q", and answers it */
 void	peer_consumed(struct peer *, const char *tag);	/* expects qos and consume, answers both */
 void	peer_deliver(struct peer *, uint64_t tag, const char *consumer, struct rmq_bytes body, size_t frame);
 void	peer_return(struct peer *, int code, const char *exchange, const char *key, struct rmq_bytes body);

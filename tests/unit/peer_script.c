@@ -93,6 +93,14 @@ peer_declared(struct peer *p, const char *queue)
 }
 
 void
+peer_counted(struct peer *p, uint32_t messages)
+{
+	peer_expect(p, AMQP_QUEUE_DECLARE_METHOD);
+	peer_send(p, AMQP_QUEUE_DECLARE_OK_METHOD, &(amqp_queue_declare_ok_t){ peer_string("q"), messages, 1 });
+	peer_turns(p);
+}
+
+void
 peer_consumed(struct peer *p, const char *tag)
 {
 	amqp_basic_consume_ok_t ok = { .consumer_tag = peer_string(tag) };

@@ -107,14 +107,6 @@ a_count_proves_nothing_after_a_requeue(void **state)
 	peer_close(&p);
 }
 
-static void
-counted(struct peer *p, uint32_t messages)
-{
-	peer_expect(p, AMQP_QUEUE_DECLARE_METHOD);
-	peer_send(p, AMQP_QUEUE_DECLARE_OK_METHOD, &(amqp_queue_declare_ok_t){ peer_string("q"), messages, 1 });
-	peer_turns(p);
-}
-
 /* The prefetch allows two more deliveries, and the count that has overtaken the ack shows one message. */
 static void
 stop_before_last_message(struct peer *p)
@@ -123,7 +115,7 @@ stop_before_last_message(struct peer *p)
 	assert_true(rmq_ack(p->mq, deliver(p, 1), false));
 	rmq_stop_consuming(p->mq);
 	peer_expect(p, AMQP_BASIC_ACK_METHOD);
-	counted(p, 1);
+	peer_counted(p, 1);
 	peer_expect_nothing(p);
 }
 
@@ -135,7 +127,7 @@ a_second_count_follows_the_counted_messages(void **state)
 	(void)state;
 	stop_before_last_message(&p);
 	deliver(&p, 2);
-	counted(&p, 0);
+	peer_counted(&p, 0);
 	peer_expect(&p, AMQP_BASIC_CANCEL_METHOD);
 	peer_close(&p);
 }
@@ -150,7 +142,7 @@ zero_proves_nothing_while_counted_messages_are_missing(void **state)
 	for (int arrives = 0; arrives <= 1; arrives++) {
 		stop_before_last_message(&p);
 		peer_wait(&p, 1);
-		counted(&p, 0);
+		peer_counted(&p, 0);
 		peer_expect_nothing(&p);
 		if (arrives)
 			deliver(&p, 2);
@@ -170,7 +162,7 @@ messages_that_never_come_do_not_prolong_the_wait(void **state)
 	stop_before_last_message(&p);
 	for (int i = 0; i < 5; i++) {
 		peer_wait(&p, 200);
-		counted(&p, 1);
+		peer_counted(&p, 1);
 	}
 	peer_wait(&p, 200);
 	peer_expect(&p, AMQP_BASIC_CANCEL_METHOD);

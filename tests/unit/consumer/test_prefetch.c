@@ -14,19 +14,11 @@ deliver(struct peer *p, uint64_t tag, const char *consumer)
 }
 
 static void
-counted(struct peer *p, uint32_t messages)
-{
-	peer_expect(p, AMQP_QUEUE_DECLARE_METHOD);
-	peer_send(p, AMQP_QUEUE_DECLARE_OK_METHOD, &(amqp_queue_declare_ok_t){ peer_string("q"), messages, 1 });
-	peer_turns(p);
-}
-
-static void
 set_up(struct peer *p)
 {
 	peer_handshake(p);
 	peer_channel(p);
-	counted(p, 0);
+	peer_counted(p, 0);
 	peer_consumed(p, "c0");
 	peer_event(p, RMQ_READY);
 }
@@ -63,9 +55,9 @@ static void
 trial(struct peer *p, const char *tag, uint32_t messages)
 {
 	peer_consumed(p, tag);
-	counted(p, messages);
+	peer_counted(p, messages);
 	if (messages > 0)
-		counted(p, messages);
+		peer_counted(p, messages);
 	peer_expect_nothing(p);
 }
 
@@ -73,7 +65,7 @@ trial(struct peer *p, const char *tag, uint32_t messages)
 static void
 counted_trial(struct peer *p, const char *tag, uint32_t messages)
 {
-	counted(p, 5);
+	peer_counted(p, 5);
 	trial(p, tag, messages);
 }
 
@@ -131,12 +123,12 @@ an_empty_queue_postpones_the_trial(void **state)
 	(void)state;
 	saturate(&p);
 	rmq_prefetch(p.mq, 0, 1, 1);
-	counted(&p, 0);
+	peer_counted(&p, 0);
 	assert_false(rmq_window(p.mq, 0).pending);
 	for (uint32_t messages = 0; messages <= 1; messages++) {
 		peer_expect_nothing(&p);
 		peer_wait(&p, 2000);
-		counted(&p, messages);
+		peer_counted(&p, messages);
 	}
 	counted_trial(&p, "c0.1", 0);
 	deliver(&p, 2, "c0.1");
@@ -158,7 +150,7 @@ a_trial_is_repeated_if_others_have_emptied_the_queue(void **state)
 	peer_wait(&p, 2000);
 	cancelled(&p, "c0.1");
 	peer_wait(&p, 2000);
-	counted(&p, 1);
+	peer_counted(&p, 1);
 	counted_trial(&p, "c0.2", 0);
 	peer_close(&p);
 }
@@ -182,7 +174,7 @@ take_burst(struct peer *p, uint32_t burst)
 	assert_true(rmq_ack(p->mq, tag, true));
 	peer_expect(p, AMQP_BASIC_ACK_METHOD);
 	rmq_prefetch(p->mq, 0, 512, 0);
-	counted(p, burst - PREFETCH);
+	peer_counted(p, burst - PREFETCH);
 	while (tag < burst && tag < 2 * (uint64_t)PREFETCH)
 		deliver(p, ++tag, "c0");
 	assert_true(rmq_ack(p->mq, tag, true));
@@ -197,7 +189,7 @@ a_burst_is_acknowledged_before_any_timer_is_due(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof bursts / sizeof *bursts; i++) {
 		take_burst(&p, bursts[i]);
-		counted(&p, 0);
+		peer_counted(&p, 0);
 		assert_int_equal(((amqp_basic_ack_t *)peer_expect(&p, AMQP_BASIC_ACK_METHOD))->delivery_tag, bursts[i]);
 		peer_expect_nothing(&p);
 		peer_close(&p);
