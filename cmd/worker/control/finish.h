@@ -3,7 +3,7 @@
  * finish - decides when a worker with --until-empty or --until-done has nothing left to do
  *
  * An idle worker counts its queues in rounds (see settle/empty.h), and worker/until.c asks here about each answer.
- * For --until-empty, an empty queue is enough, once its own requeues are back or a second old.  --until-done also
+ * For --until-empty, an empty queue is enough, once its own requeues are back or overdue.  --until-done also
  * waits for retries, so that the last worker to exit leaves none.  AMQP has no count for a job in these places:
  *
  * - Between a retry queue or a publisher and the work queue.  So the queues must stay empty for a second.
@@ -52,7 +52,7 @@ struct finish_facts {
 	bool		 undelivered;	/* a long message was interrupted, and has not come back */
 	int64_t		 missing_retries, missing_requeues;
 	int64_t		 dead_lettered;	/* how many of the missing jobs the growth of QUEUE.dead can explain */
-	bool		 requeue_pending;	/* a failed job was requeued within the last second, and is not back */
+	bool		 requeue_pending;	/* a failed job was requeued, and may be back in a moment */
 	bool		 may_delay;	/* the queue may delay a requeued message, and not count it meanwhile */
 };
 

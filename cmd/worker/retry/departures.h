@@ -20,7 +20,7 @@ struct departures {
 	int64_t	 error_replies;
 	int64_t	 due_at;	/* when the last expected retry is due */
 	int64_t	 own_due_at;	/* when the last retry that this worker itself has sent is due */
-	int64_t	 requeued_at;	/* when a failed job was last requeued */
+	int64_t	 awaited_until;	/* when the failed jobs that were requeued should all be back */
 	int64_t	 unreturned;	/* failed jobs requeued recently, less the redeliveries since */
 	bool	 alone;		/* no other consumer has been seen, and no lost connection can still be one */
 	bool	 redelivered;	/* a redelivery has come, which another worker may be waiting for */
@@ -34,7 +34,7 @@ void	departures_delivered(struct departures *d, struct task *t, const struct rmq
 /* Records how a task has ended.  Requeues are recorded by departures_requeued() instead. */
 void	departures_add(struct departures *d, const struct task *t, enum task_fate fate);
 void	departures_requeued(struct departures *d, const struct task *t);
-/* True if a failed job was requeued within the last second, and has not been redelivered. */
+/* True if a failed job was requeued, and its redelivery is still expected; that lasts a second at most. */
 bool	departures_requeue_pending(const struct departures *d);
 void	departures_forget(struct departures *d);	/* stops tracking messages, as another consumer may take them */
 /* Returns the number of retries that have not come back, and are not yet due at `when'. */

@@ -322,15 +322,19 @@ policy_succeeded(struct policy *policy, uint64_t message)
 		*entry = (struct policy_entry){ .message = message };
 }
 
+int64_t
+policy_undelayed_ms(void)
+{
+	return policy_native_delay(1) / 2;
+}
+
 void
 policy_rejected(struct policy *policy, uint64_t message, unsigned attempt, int64_t now)
 {
-	const struct policy_options *o = &policy_options;
-	int64_t first = o->delays[0], last = o->delays[o->ndelays - 1];
 	struct policy_entry *entry = policy_note(policy, message);
 
 	entry->rejected_attempt = attempt;
-	entry->delayed_until = now + (first < last ? first : last) / 2;
+	entry->delayed_until = now + policy_undelayed_ms();
 }
 
 unsigned

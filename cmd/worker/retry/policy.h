@@ -93,6 +93,7 @@ uint64_t policy_content(const struct rmq_delivery *, const struct rmq_properties
 struct policy_entry *policy_note(struct policy *policy, uint64_t message);	/* adds it if necessary */
 struct policy_entry policy_recall(const struct policy *policy, uint64_t message);	/* all zero if it is unknown */
 void	 policy_succeeded(struct policy *, uint64_t message);
+int64_t	 policy_undelayed_ms(void);	/* a native retry that is back sooner than this has not been delayed */
 /* With --retry-type=native: notes that this attempt was rejected for the queue to delay it. */
 void	 policy_rejected(struct policy *policy, uint64_t message, unsigned attempt, int64_t now);
 /* That attempt, if the message is back too soon to have been delayed; else 0. */
