@@ -12,6 +12,8 @@ setup_file() { new_vhost; }
 setup() { setup_case; }
 teardown() { teardown_case; }
 
+# The broker must return the job within a second, or the worker takes it for delayed.
+# bats test_tags=timing
 @test "--retry-type=native on a queue that does not delay: the worker delays and counts" {
 	can_delay || skip "this broker has no delayed retry"
 	queue declare "$queue.classic"
@@ -19,7 +21,7 @@ teardown() { teardown_case; }
 	for name in "$queue.classic" "$queue.quorum"; do
 		queue declare "$name.dead"
 		send -q "$name" job
-		run -1 --separate-stderr worker -q "$name" --retry-type=native --attempts 4 --delays 1s,10ms,10ms,1s \
+		run -1 --separate-stderr worker -q "$name" --retry-type=native --attempts 4 --delays 2s,10ms,10ms,2s \
 			--until-empty -W 30 sh -c 'printf %s "$AMQP_ATTEMPT"; false'
 		[ "$output" = 1234 ]
 		[[ $stderr == *"queue '$name' does not delay failed messages, so they wait in the worker (--retry-type=native needs a quorum queue with delayed retry)"* ]]
