@@ -136,6 +136,39 @@ a_trickle_follows_the_reader_until_the_finish(void **state)
 	assert_memory_equal(got + 4 + sizeof large, "\nfour\n", 6);
 	close_pipe(&out, fds);
 }
+
+/* Offers one-line records to a reader that reads the first, and exits before the next can be written. */
+static bool
+reader_of_one_leaves_unread(unsigned records)
+{
+	struct output out;
+	char got[16];
+	int fds[2];
+	bool left_unread;
+
+	open_pipe(&out, fds);
+	output_track_reader(&out, false);
+	output_trickle(&out);
+	for (unsigned i = 1; i <= records; i++)
+		put(&out, "line\n", i);
+	output_io(&out, 0);
+	assert_int_equal(read_some(fds[0], got, sizeof got), 5);
+	close(fds[0]);
+	output_io(&out, POLLERR);
+	assert_int_equal(out.settled, 1);
+	left_unread = output_left_unread(&out);
+	output_close(&out);
+	close(fds[1]);
+	return left_unread;
+}
+
+static void
+a_record_that_was_withheld_from_the_pipe_is_unread(void **state)
+{
+	(void)state;
+	assert_true(reader_of_one_leaves_unread(2));
+	assert_false(reader_of_one_leaves_unread(1));
+}
 #endif
 
 static void
@@ -647,6 +680,7 @@ main(void)
 		cmocka_unit_test(a_pipe_settles_what_is_written),
 #ifdef __linux__
 		cmocka_unit_test(a_trickle_follows_the_reader_until_the_finish),
+		cmocka_unit_test(a_record_that_was_withheld_from_the_pipe_is_unread),
 #endif
 		cmocka_unit_test(cookie_zero_waits_for_nobody),
 		cmocka_unit_test(a_slow_reader_blocks_nobody),
