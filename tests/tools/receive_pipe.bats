@@ -16,7 +16,7 @@ setup() {
 	q=receive_pipe_$BATS_TEST_NUMBER
 }
 
-exited='receive: the reader of standard output has exited; unread messages stay in the queue'
+exited='receive: the reader of standard output has exited; unread messages were not acknowledged'
 
 # Run a pipeline and exit with the status of its first command.
 pipeline() { bash -c "$1"'; exit "${PIPESTATUS[0]}"'; }
