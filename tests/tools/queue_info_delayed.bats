@@ -29,7 +29,8 @@ counts() { # QUEUE COUNT MIN MAX
 	queue declare --queue-type classic --max-length 0 --overflow reject-publish full
 	send --delay 1 -q full x
 	soon counts full null 1 3
-	says full 'send --delay  unknown, at least 1, at most 3 (other destinations share rmq-delay.*)'
+	# A late sample of the timer that the message has left can raise the bound again for some seconds.
+	soon says full 'send --delay  unknown, at least 1, at most 3 (other destinations share rmq-delay.*)'
 	soon counts mine null 0 2
 
 	spawn_mock
