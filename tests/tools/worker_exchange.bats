@@ -107,7 +107,9 @@ delete_unused() { await_consumers 60 0 "$1" && drop "$1"; } # QUEUE
 @test "a temporary queue survives a pause and a change of prefetch" {
 	spawn_proxy --trace trace
 	peer exchange "$name" fanout
-	AMQP_URL=$through$vhost start_worker -e "$name" sh -c 'awk 1 >>log'
+	# Only quick jobs raise the prefetch, and on a busy machine the start of a process is too slow for that.
+	AMQP_URL=$through$vhost start_worker -e "$name" --resident sh -c 'while read -r id envelope; do
+		body=${envelope##*\"payload\":\"}; echo "${body%%\"*}" >>log; echo "$id 0" >&3; done'
 	seq 300 | send -l -e "$name"
 	await 30 logged 300
 	[ "$(grep -c subscribed trace)" -gt 1 ]
