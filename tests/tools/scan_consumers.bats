@@ -73,3 +73,16 @@ beside_consumer() { # TYPE
 		[ -z "$output" ]
 	done
 }
+
+# A quorum queue counts each basic.get as a consumer until it has applied the ack.
+# bats test_tags=newbroker
+@test "a move's own gets do not count on a quorum queue whose long name hides its type" {
+	q=$q.$(printf %0150d 0)
+	queue declare --queue-type=quorum "$q"
+	for count in 1 2 6; do
+		seq $count | send -l -q "$q"
+		run -0 move --delivery-limit 20 --filter 'body~*' "$q" "$target"
+		[ -z "$output" ]
+	done
+	await_depth 30 9 "$target"
+}
