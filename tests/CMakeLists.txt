@@ -145,9 +145,9 @@ endforeach()
 list(REMOVE_DUPLICATES newbroker_tests)
 set_property(TEST ${newbroker_tests} APPEND PROPERTY LABELS newbroker)
 set_tests_properties(tools_guarantees.core tools_interop.core PROPERTIES COST 50000) # the longest of their tier
-# Its hundred cells have time limits, which the broker misses beside the starts of other brokers. It runs first, so
-# that no other test has to end before it.
-set_tests_properties(links_table.slow PROPERTIES RUN_SERIAL ON COST 400000)
+# Each has a hundred cells with time limits, which the broker misses beside the starts of other brokers. They run first,
+# so that no other test has to end before them.
+set_tests_properties(links_table.slow tools_worker_contract.slow PROPERTIES RUN_SERIAL ON COST 400000)
 set_tests_properties(conservation_compare.slow conservation_conservation.slow PROPERTIES COST 150000)
 # These take minutes, although their files are small.
 set_tests_properties(compat_compat.slow endings_table.slow faults_memory.slow tools_static.slow lint_scripts
