@@ -2,6 +2,8 @@
 /* See settle/copies.h. */
 #include <stdlib.h>
 
+#include <rmq_tuning.h>
+
 #include "loop/loop.h"
 #include "settle/copies.h"
 #include "settle/duplicate.h"
@@ -10,6 +12,7 @@
 
 enum {
 	CONFIRM_TIMEOUT_MS = 5000,	/* how long a shutdown waits for the next confirm */
+	ROUND_TRIPS = 10,		/* for connecting, and for setting up a return exchange; added to that wait */
 	NACK_LIMIT_MS = 2000,
 	BACKOFF_MS = 1000
 };
@@ -69,11 +72,17 @@ copies_refused(const struct copies *c)
 	return outbox_nacked(c->outbox);
 }
 
+static void
+restart_wait(struct copies *c, int64_t now)
+{
+	c->give_up_at = now + CONFIRM_TIMEOUT_MS + ROUND_TRIPS * rmq_answer_time(c->mq);
+}
+
 void
 copies_start(struct copies *c, struct held_message *m)
 {
 	if (copies_idle(c))
-		c->give_up_at = rmq_now() + CONFIRM_TIMEOUT_MS;
+		restart_wait(c, rmq_now());
 	held_move(m, &c->originals[DUE]);
 	outbox_connect(c->outbox);
 }
@@ -95,7 +104,7 @@ void
 copies_shutdown(struct copies *c)
 {
 	if (!c->shutdown)
-		c->give_up_at = rmq_now() + CONFIRM_TIMEOUT_MS;
+		restart_wait(c, rmq_now());
 	c->shutdown = true;
 }
 
@@ -201,7 +210,7 @@ take_outcome(struct copies *c, const struct outbox_event *e, int64_t now)
 			notices_copying(c->notices, m->queue);
 		rmq_ack(c->mq, m->delivery.tag, false);
 		held_forget(m);
-		c->give_up_at = now + CONFIRM_TIMEOUT_MS;
+		restart_wait(c, now);
 	} else if (e->type == OUTBOX_NACKED && !c->shutdown && !m->optional) {
 		notices_nacked(c->notices, m->queue);
 		held_move(m, &c->originals[DUE]);

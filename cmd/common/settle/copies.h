@@ -27,7 +27,7 @@ void	copies_use_exchange(struct copies *c);	/* sends all further copies through 
  * be added again.
  */
 bool	copies_reclaim(struct copies *c, struct rmq_delivery *d);
-void	copies_shutdown(struct copies *c);	/* from now on, unconfirmed copies are given up after 5 s */
+void	copies_shutdown(struct copies *c);	/* from now on, the wait for a confirm is limited */
 void	copies_close(struct copies *c);		/* closes the connection for copies; await copies_idle() first */
 bool	copies_idle(const struct copies *c);	/* true if no copy is pending, and no delivery waits to be reclaimed */
 bool	copies_refused(const struct copies *c);	/* true while a full queue refuses some */
