@@ -1,8 +1,15 @@
 /* SPDX-License-Identifier: MIT */
 /* See pause.h. */
 
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
 #include "message/arguments.h"
+#include "message/headers.h"
 #include "message/pause.h"
+#include "message/retry_name.h"
 
 void
 pause_declare(struct rmq *mq, const struct pause *p)
@@ -18,4 +25,34 @@ pause_declare(struct rmq *mq, const struct pause *p)
 	rmq_declare_queue(mq, &(struct rmq_queue){
 	    .name = p->queue, .declare = p->if_allowed ? RMQ_MAKE_IF_ALLOWED : RMQ_MAKE, .arguments = table });
 	rmq_table_free(table);
+}
+
+struct rmq_bytes
+pause_expiration(const struct rmq *mq, int64_t ms)
+{
+	static char text[24];
+
+	if (rmq_server_release(mq) >= RMQ_VERSION(4, 1))
+		return (struct rmq_bytes){ 0 };
+	snprintf(text, sizeof text, "%" PRId64, ms);
+	return rmq_bytes(text);
+}
+
+static bool
+is_retry_queue(const char *queue, const struct rmq_table *headers)
+{
+	char *origin = headers_text(headers, "x-origin-queue");
+	bool is_retry = origin != NULL && retry_name_delay(queue, origin) >= 0;
+
+	free(origin);
+	return is_retry;
+}
+
+/* No message enters these queues with an expiration of its publisher: a delay refuses it, and a retry omits it. */
+void
+pause_remove_expiration(struct rmq_properties *p, const char *queue)
+{
+	if (p->expiration.data != NULL &&
+	    (strncmp(queue, PAUSE_DELAYS, strlen(PAUSE_DELAYS)) == 0 || is_retry_queue(queue, p->headers)))
+		p->expiration = (struct rmq_bytes){ 0 };
 }

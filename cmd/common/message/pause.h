@@ -5,6 +5,11 @@
  * It is a quorum queue that keeps a message until the next queue has confirmed
  * it.  As all wait equally long, nobody waits behind a neighbour.
  * https://www.rabbitmq.com/docs/ttl#message-ttl-using-x-args
+ *
+ * Before RabbitMQ 4.1, a new quorum queue takes messages a moment before its TTL applies.  Only the client that creates
+ * it is made to wait, and no client can tell whether it was that one.  Such a message would never expire, and would
+ * hold up all later ones.  A message for a queue that may be new therefore carries the time as its own expiration,
+ * which the broker removes when it sends the message on.
  */
 #ifndef PAUSE_H
 #define PAUSE_H
@@ -24,5 +29,9 @@ struct pause {
 };
 
 void	pause_declare(struct rmq *, const struct pause *);
+/* The expiration for a message that is to wait `ms', or none if this broker needs none.  Valid until the next call. */
+struct rmq_bytes pause_expiration(const struct rmq *mq, int64_t ms);
+/* Removes that expiration from a message that is taken out of `queue' early, as the next queue would drop it. */
+void	pause_remove_expiration(struct rmq_properties *p, const char *queue);
 
 #endif

@@ -4,6 +4,7 @@
 
 #include "message/headers.h"
 #include "message/origin.h"
+#include "message/pause.h"
 #include "message/republish.h"
 
 static bool
@@ -43,6 +44,8 @@ republish_prepare(struct rmq_properties *properties, const struct republish *how
 		return NULL;
 	}
 	remove_broker_headers(headers, how->keep_deaths);
+	if (how->queue != NULL)
+		pause_remove_expiration(properties, how->queue);
 	if (!own_id)
 		properties->user_id = (struct rmq_bytes){ 0 };
 	properties->headers = headers;

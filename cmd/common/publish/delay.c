@@ -15,6 +15,7 @@
 enum { POWERS = 23, BITS = 2 * POWERS, SIZE = NAME_BYTES + 1 };
 
 static char destination[SIZE];	/* the queue in front of it */
+static const struct rmq *session;
 
 /* What is behind the smallest power is "due". */
 static const char *
@@ -25,6 +26,13 @@ name_of(int power, char name[SIZE])
 	else
 		snprintf(name, SIZE, PAUSE_TIMER, 1U << power);
 	return name;
+}
+
+/* How long a message waits in the queue of this power.  In that of its destination it does not wait. */
+static int64_t
+time_of(int power)
+{
+	return power < 0 ? 0 : INT64_C(1000) << power;
 }
 
 /* With --declare=none, a user without the permission relies on what exists. */
@@ -60,7 +68,7 @@ declare_power(struct rmq *mq, int power)
 	name_of(power - 1, next);
 	declare_exchange(mq, name);
 	pause_declare(mq, &(struct pause){
-	    .queue = name, .ms = INT64_C(1000) << power, .exchange = next, .if_allowed = is_optional() });
+	    .queue = name, .ms = time_of(power), .exchange = next, .if_allowed = is_optional() });
 	write_pattern(power, "1.#", pattern);
 	rmq_bind(mq, &(struct rmq_binding){ .queue = name, .exchange = name, .routing_key = pattern });
 	write_pattern(power, "0.#", pattern);
@@ -129,6 +137,7 @@ delay_start(struct rmq *mq, const struct target *target)
 	/* The broker would find the name without it now, and drop the message when it is due. */
 	if (name_has_line_break(*target->exchange != '\0' ? target->exchange : target->routing_key))
 		tool_fail(EX_NOUSER, "cannot delay messages: no queue or exchange has a line break in its name");
+	session = mq;
 	name_destination(target, destination);
 	if (*target->exchange == '\0')
 		rmq_declare_queue(mq, &(struct rmq_queue){
@@ -188,6 +197,7 @@ delay_message(struct rmq_message *m, struct rmq_error *why)
 		return false;
 	seconds = due_seconds();
 	write_key(seconds, key);
+	p.expiration = pause_expiration(session, time_of(first_power(seconds)));
 	m->exchange = rmq_bytes(name_of(first_power(seconds), exchange));
 	m->routing_key = rmq_bytes(key);
 	m->properties = &p;
