@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* See settle/copies.h. */
-#include <stdlib.h>
+#include <sys/param.h>
 
-#include <rmq_tuning.h>
+#include <stdlib.h>
 
 #include "loop/loop.h"
 #include "settle/copies.h"
@@ -12,7 +12,6 @@
 
 enum {
 	CONFIRM_TIMEOUT_MS = 5000,	/* how long a shutdown waits for the next confirm */
-	ROUND_TRIPS = 10,		/* for connecting, and for setting up a return exchange; added to that wait */
 	NACK_LIMIT_MS = 2000,
 	BACKOFF_MS = 1000
 };
@@ -72,17 +71,11 @@ copies_refused(const struct copies *c)
 	return outbox_nacked(c->outbox);
 }
 
-static void
-restart_wait(struct copies *c, int64_t now)
-{
-	c->give_up_at = now + CONFIRM_TIMEOUT_MS + ROUND_TRIPS * rmq_answer_time(c->mq);
-}
-
 void
 copies_start(struct copies *c, struct held_message *m)
 {
 	if (copies_idle(c))
-		restart_wait(c, rmq_now());
+		c->give_up_at = rmq_now() + CONFIRM_TIMEOUT_MS;
 	held_move(m, &c->originals[DUE]);
 	outbox_connect(c->outbox);
 }
@@ -104,7 +97,7 @@ void
 copies_shutdown(struct copies *c)
 {
 	if (!c->shutdown)
-		restart_wait(c, rmq_now());
+		c->give_up_at = rmq_now() + CONFIRM_TIMEOUT_MS;
 	c->shutdown = true;
 }
 
@@ -210,7 +203,7 @@ take_outcome(struct copies *c, const struct outbox_event *e, int64_t now)
 			notices_copying(c->notices, m->queue);
 		rmq_ack(c->mq, m->delivery.tag, false);
 		held_forget(m);
-		restart_wait(c, now);
+		c->give_up_at = now + CONFIRM_TIMEOUT_MS;
 	} else if (e->type == OUTBOX_NACKED && !c->shutdown && !m->optional) {
 		notices_nacked(c->notices, m->queue);
 		held_move(m, &c->originals[DUE]);
@@ -241,6 +234,16 @@ submit_due(struct copies *c)
 	}
 }
 
+/* On a distant link, the login alone can take as long as the wait for a confirm. */
+static void
+extend_during_login(struct copies *c)
+{
+	const struct rmq *mq = outbox_session(c->outbox);
+
+	if (mq != NULL && has_pending(c))
+		c->give_up_at = MAX(c->give_up_at, rmq_progress(mq).handshake_at + CONFIRM_TIMEOUT_MS);
+}
+
 void
 copies_run(struct copies *c, int64_t now, bool together)
 {
@@ -248,6 +251,7 @@ copies_run(struct copies *c, int64_t now, bool together)
 
 	while (outbox_next(c->outbox, &e))
 		take_outcome(c, &e, now);
+	extend_during_login(c);
 	if (c->shutdown && now >= confirm_deadline(c))
 		time_out(c);
 	if (now >= c->retry_at) {
