@@ -28,12 +28,10 @@ pause_declare(struct rmq *mq, const struct pause *p)
 }
 
 struct rmq_bytes
-pause_expiration(const struct rmq *mq, int64_t ms)
+pause_expiration(int64_t ms)
 {
 	static char text[24];
 
-	if (rmq_server_release(mq) >= RMQ_VERSION(4, 1))
-		return (struct rmq_bytes){ 0 };
 	snprintf(text, sizeof text, "%" PRId64, ms);
 	return rmq_bytes(text);
 }
@@ -50,9 +48,13 @@ is_retry_queue(const char *queue, const struct rmq_table *headers)
 
 /* No message enters these queues with an expiration of its publisher: a delay refuses it, and a retry omits it. */
 void
-pause_remove_expiration(struct rmq_properties *p, const char *queue)
+pause_remove_expiration(struct rmq_properties *p, struct rmq_bytes queue)
 {
-	if (p->expiration.data != NULL &&
-	    (strncmp(queue, PAUSE_DELAYS, strlen(PAUSE_DELAYS)) == 0 || is_retry_queue(queue, p->headers)))
+	char name[NAME_BYTES + 1];
+
+	if (p->expiration.data == NULL || queue.len == 0)
+		return;
+	snprintf(name, sizeof name, "%.*s", RMQ_TEXT(queue));
+	if (strncmp(name, PAUSE_DELAYS, strlen(PAUSE_DELAYS)) == 0 || is_retry_queue(name, p->headers))
 		p->expiration = (struct rmq_bytes){ 0 };
 }

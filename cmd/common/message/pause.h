@@ -29,9 +29,8 @@ struct pause {
 };
 
 void	pause_declare(struct rmq *, const struct pause *);
-/* The expiration for a message that is to wait `ms', or none if this broker needs none.  Valid until the next call. */
-struct rmq_bytes pause_expiration(const struct rmq *mq, int64_t ms);
+struct rmq_bytes pause_expiration(int64_t ms);	/* for a message that is to wait so long; valid until the next call */
 /* Removes that expiration from a message that is taken out of `queue' early, as the next queue would drop it. */
-void	pause_remove_expiration(struct rmq_properties *p, const char *queue);
+void	pause_remove_expiration(struct rmq_properties *p, struct rmq_bytes queue);
 
 #endif

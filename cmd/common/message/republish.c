@@ -44,8 +44,7 @@ republish_prepare(struct rmq_properties *properties, const struct republish *how
 		return NULL;
 	}
 	remove_broker_headers(headers, how->keep_deaths);
-	if (how->queue != NULL)
-		pause_remove_expiration(properties, how->queue);
+	pause_remove_expiration(properties, rmq_bytes(how->queue));
 	if (!own_id)
 		properties->user_id = (struct rmq_bytes){ 0 };
 	properties->headers = headers;

@@ -15,7 +15,6 @@
 enum { POWERS = 23, BITS = 2 * POWERS, SIZE = NAME_BYTES + 1 };
 
 static char destination[SIZE];	/* the queue in front of it */
-static const struct rmq *session;
 
 /* What is behind the smallest power is "due". */
 static const char *
@@ -137,7 +136,6 @@ delay_start(struct rmq *mq, const struct target *target)
 	/* The broker would find the name without it now, and drop the message when it is due. */
 	if (name_has_line_break(*target->exchange != '\0' ? target->exchange : target->routing_key))
 		tool_fail(EX_NOUSER, "cannot delay messages: no queue or exchange has a line break in its name");
-	session = mq;
 	name_destination(target, destination);
 	if (*target->exchange == '\0')
 		rmq_declare_queue(mq, &(struct rmq_queue){
@@ -197,7 +195,8 @@ delay_message(struct rmq_message *m, struct rmq_error *why)
 		return false;
 	seconds = due_seconds();
 	write_key(seconds, key);
-	p.expiration = pause_expiration(session, time_of(first_power(seconds)));
+	/* The first messages are made before the login, so this cannot depend on the broker's version. */
+	p.expiration = pause_expiration(time_of(first_power(seconds)));
 	m->exchange = rmq_bytes(name_of(first_power(seconds), exchange));
 	m->routing_key = rmq_bytes(key);
 	m->properties = &p;

@@ -5,6 +5,7 @@
 
 #include "message/name.h"
 #include "message/origin.h"
+#include "message/pause.h"
 #include "message/republish.h"
 #include "publish/restore.h"
 #include "tool/tool.h"
@@ -118,6 +119,7 @@ restore_envelope(struct rmq_envelope *envelope, const char *exchange, const char
 	*original = (struct rmq_original){ 0 };
 	if (restoring)
 		return restore(envelope, original, why);
+	pause_remove_expiration(&envelope->properties, envelope->queue);
 	if (key != NULL && rmq_return_queue(envelope->exchange).data != NULL)
 		envelope->exchange = rmq_bytes("");	/* a QUEUE.rmq-return exchange would ignore the key */
 	if (by_name && !replay_by_name(envelope, exchange, key, original))

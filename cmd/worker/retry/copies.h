@@ -40,7 +40,7 @@ struct copies {
 	struct probe		 probe;		/* of the work queue */
 	bool			 declared;	/* by this worker, or it has tried to */
 	int64_t			 redeclare_at;	/* at the earliest */
-	int64_t			 new_until;	/* so long, another worker may still be creating the queues */
+	int64_t			 new_until;	/* so long, their TTL may not apply yet; see message/pause.h */
 	const struct rmq_config	*config;
 	const char		*queue;
 	bool			 classic;	/* the delays have QUEUE.delay.* queues */
