@@ -1,10 +1,14 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * Handles messages that the broker returns because their queue is temporarily down.
+ * Handles messages that the broker returns because their queue is temporarily down, or their binding is new.
  *
  * With Mnesia, a classic queue whose node is down is left out of routing, so its messages are returned as if it had
  * been deleted.  If this session has seen the queue, such a message is retried like a nacked one, until a passive
  * declare shows that the queue is gone.  A reconnect, or a message that the queue takes, starts that afresh.
+ *
+ * With Mnesia, the broker also confirms a binding at once if another client is still creating it, and routes by it only
+ * later.  A message to an exchange that this session has bound a queue to is therefore retried too.  If the binding
+ * was removed instead, the reconnect that follows several nacks creates it again; see limits.c.
  */
 #include <string.h>
 
@@ -21,12 +25,29 @@ queue_of(const struct rmq *mq, const struct record *r)
 	return address.exchange.len == 0 ? steps_find_queue(mq, address.routing_key) : NULL;
 }
 
+static bool
+has_own_binding(const struct rmq *mq, const struct record *r)
+{
+	struct rmq_bytes exchange = publisher_return_event(&mq->publisher, r).exchange;
+	const struct step *s;
+
+	TAILQ_FOREACH(s, &mq->steps, next)
+		if (s->request.kind == STEP_BIND && s->request.queue != NULL && !step_is_skipped(s) &&
+		    rmq_bytes_equal(rmq_bytes(s->request.exchange), exchange))
+			return true;
+	return false;
+}
+
 void
 absent_returned(struct rmq *mq, struct record *r)
 {
 	const struct step *s = queue_of(mq, r);
 
-	if (s == NULL || s->attempt.deleted || mq->publisher.nack_limit == RMQ_NO_RETRY || !inspect_possible(mq))
+	if (mq->publisher.nack_limit == RMQ_NO_RETRY)
+		return;
+	if (has_own_binding(mq, r))
+		r->flags |= RECORD_ABSENT;
+	if (s == NULL || s->attempt.deleted || !inspect_possible(mq))
 		return;
 	if (strpbrk(s->request.queue, "\r\n") != NULL)
 		return;		/* the broker strips line breaks from a declared name, so it found another queue */

@@ -6,6 +6,7 @@ load ../broker
 
 setup_file() { new_vhost; }
 setup() { cd "$BATS_TEST_TMPDIR" || return; }
+teardown() { end_spawned; }
 
 # bats test_tags=slow,timing
 @test "the shorter delay comes first, with all that the message had" {
@@ -67,6 +68,32 @@ setup() { cd "$BATS_TEST_TMPDIR" || return; }
 	await_depth 60 1 well
 	run move --dry-run --to-origin well
 	[[ $output != *rmq-delay* ]]
+}
+
+# A removed binding stands in for one that another client is still creating.
+# bats test_tags=slow
+@test "a message is sent again until the binding of its delay queue takes effect" {
+	local q=unbound
+	declare_queue "$q"
+	mkfifo lines
+	spawn sender send -q "$q" --delay 0 -l -f lines
+	exec 4>lines
+	echo first >&4
+	receive -q "$q" -c 1 -W 60
+	queue unbind "rmq-delay.queue.$q" rmq-delay.due "$(printf '*.%.0s' {1..23})rmq-delay.queue.$q"
+	echo second >&4
+	exec 4>&-
+	expect_status 0 sender
+	grep 'refused a message' sender.err
+	[ "$(receive -q "$q" -c 1 -W 60)" = second ]
+	[ "$(depth "$q")" = 0 ]
+}
+
+@test "a sender that cannot bind its delay queue gives 67" {
+	declare_queue unbindable
+	declare_queue rmq-delay.queue.unbindable
+	run -67 send -q unbindable --delay 0 --declare=none x
+	[[ $output == *NO_ROUTE* ]]
 }
 
 @test "what cannot be delayed is refused" {
