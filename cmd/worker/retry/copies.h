@@ -40,7 +40,7 @@ struct copies {
 	struct probe		 probe;		/* of the work queue */
 	bool			 declared;	/* by this worker, or it has tried to */
 	int64_t			 redeclare_at;	/* at the earliest */
-	int64_t			 new_until;	/* so long, their TTL may not apply yet; see message/pause.h */
+	int64_t			 new_until;	/* until then, the retry queues' TTL may not apply yet */
 	const struct rmq_config	*config;
 	const char		*queue;
 	bool			 classic;	/* the delays have QUEUE.delay.* queues */
