@@ -68,7 +68,10 @@ shown() { tr '\r' '\n' <watched.out; }
 	seq 1000 | send -q "$queue" -l
 	declare_queue "$queue.to"
 	spawn_terminal watched "move --rate 2 -c 100 $queue $queue.to"
-	await_log '\b\([0-9]\+\) moved, \1 %, .* left, ' watched.out
+	await_log ' moved, [0-9]* %, .* left, .* in flight' watched.out
+	IFS=' ,' read -r moved _ percent _ < <(shown | grep -m 1 ' left, ')
+	in_flight=$(shown | grep -m 1 ' left, ' | sed 's/.* \([0-9]*\) in flight.*/\1/')
+	[ "$percent" -eq $((moved + in_flight)) ]
 }
 
 @test "worker: what ended and what runs, and lines of commands stay whole" {
