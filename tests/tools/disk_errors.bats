@@ -90,8 +90,9 @@ follow_run() { checkpoint_run --follow=once; }
 follow_check() { checkpoint_check --follow=once; }
 
 # The server fails "bad". After the next run, each line is in the output, and that one is in the reject file.
+# It comes first, because a slow run would otherwise save its checkpoint once more before the reject file.
 batch_run() {
-	printf '%s\n' m bad >log
+	printf '%s\n' bad m >log
 	"${disk[@]}" rpc-call -q "$served" -l -f log --checkpoint state --reject-file failed -W 60 >>out
 }
 batch_check() {
@@ -286,7 +287,7 @@ play() { # KIND...
 		[[ $output != *"cannot write reject file 'failed': Input/output error"* ]] || break
 	done
 	[[ $status -eq 74 && $output == *'cannot write reject file'* ]]
-	grep -q '"records": [01],' state
+	grep -q '"records": 0,' state
 }
 
 @test "a failed close or directory sync at a rotation stops the receiver" {
