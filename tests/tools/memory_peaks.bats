@@ -31,7 +31,7 @@ expect_low_peak() { # FUNCTION
 	local size count kib code
 	for size in 100000 1000000; do
 		count=$((160000000 / size))
-		seq -w "$count" | xargs printf "%-${size}s\n" >sent
+		/usr/bin/python3 -S -c "for n in range($count): print(f'{n:04}'.ljust($size))" >sent
 		queue declare target
 		"$1"
 		read -r _ _ kib code <used
