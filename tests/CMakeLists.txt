@@ -35,10 +35,11 @@ if(CMOCKA_VERSION VERSION_GREATER_EQUAL 2)
   add_compile_definitions(CMOCKA_DISABLE_DEPRECTATION_WARNINGS) # as 2.0.1 spells it
 endif()
 
-# Every sanitized program starts faster with this filter of its globals.
+# Every sanitized program starts and ends faster with this filter of its globals.
 if(HAVE_STATIC_SANITIZERS AND SANITIZE MATCHES address AND CMAKE_C_COMPILER_ID STREQUAL GNU)
   add_library(asan_globals OBJECT harness/asan_globals.c)
   target_compile_options(asan_globals PRIVATE -O2)
+  target_compile_definitions(asan_globals PRIVATE _GNU_SOURCE)
   set(filter $<TARGET_OBJECTS:asan_globals> -Wl,--wrap=__asan_register_globals,--wrap=__asan_unregister_globals)
   target_link_libraries(flags INTERFACE "$<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:${filter}>")
   unset(filter)
@@ -47,6 +48,12 @@ if(HAVE_STATIC_SANITIZERS AND SANITIZE MATCHES address AND CMAKE_C_COMPILER_ID S
   set_target_properties(overflow_global PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
   add_test(NAME harness_globals COMMAND overflow_global)
   set_tests_properties(harness_globals PROPERTIES LABELS "harness;core" PASS_REGULAR_EXPRESSION global-buffer-overflow)
+  add_executable(leak_beside_global harness/leak_beside_global.c)
+  target_link_libraries(leak_beside_global PRIVATE flags)
+  set_target_properties(leak_beside_global PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
+  add_test(NAME harness_leaks COMMAND leak_beside_global)
+  set_tests_properties(harness_leaks PROPERTIES LABELS "harness;core"
+    PASS_REGULAR_EXPRESSION "SUMMARY: AddressSanitizer: [1-8]000 byte\\(s\\) leaked")
 endif()
 
 if(CMOCKA_FOUND)

@@ -1,27 +1,35 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * Keeps UndefinedBehaviorSanitizer's own records out of AddressSanitizer's list of globals.
+ * Keeps the sanitizers' own data out of AddressSanitizer's list of globals, and out of the search for leaks.
  *
- * GCC, unlike clang, guards the record of each check as if it were a variable of the program. These are nine globals in
- * ten, and registering them takes a tenth of a short run. The linker's --wrap sends each object's list through here.
+ * GCC, unlike clang, guards the record of each UndefinedBehaviorSanitizer check as if it were a variable of the program.
+ * These are nine globals in ten, and registering them takes a tenth of a short run. The linker's --wrap sends each
+ * object's list through here.
+ *
+ * LeakSanitizer would search those records and its own tables for pointers, which are 8 MB and take a fifth of a short
+ * run. It gets only the program's variables and the data of shared libraries, so it can find more leaks, but not fewer.
  */
 
+#include <link.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdlib.h>
 
 /* __asan_global of the runtime's interface, version 8. */
 struct global {
-	uintptr_t	 start, size, size_with_redzone;
+	const char	*start;
+	uintptr_t	 size, size_with_redzone;
 	const char	*name, *module;
 	uintptr_t	 has_dynamic_init, location, odr_indicator;
 };
 
-typedef void	list_handler(struct global *, size_t);
+extern const char	data_start[];	/* constants lie below it */
 
-list_handler	real_register __asm__("__real___asan_register_globals");
-list_handler	real_unregister __asm__("__real___asan_unregister_globals");
-list_handler	register_globals __asm__("__wrap___asan_register_globals");
-list_handler	unregister_globals __asm__("__wrap___asan_unregister_globals");
+void		 real_register(struct global *, size_t) __asm__("__real___asan_register_globals");
+void		 register_globals(struct global *, size_t) __asm__("__wrap___asan_register_globals");
+void		 unregister_globals(struct global *, size_t) __asm__("__wrap___asan_unregister_globals");
+void		 add_root(const void *, size_t) __asm__("__lsan_register_root_region");
+const char	*leak_options(void) __asm__("__lsan_default_options");
 
 /* strncmp() would go through the sanitizer's interceptor. */
 static bool
@@ -35,29 +43,59 @@ is_record(const struct global *global)
 	return true;
 }
 
-/* Calls the handler for each run of other globals. */
-static void
-without_records(list_handler *handler, struct global *globals, size_t count)
+/* Registers each run of other globals. */
+void
+register_globals(struct global *globals, size_t count)
 {
 	size_t	 first = 0;
 
 	for (size_t i = 0; i <= count; i++) {
-		if (i < count && !is_record(&globals[i]))
+		if (i < count && !is_record(&globals[i])) {
+			if (globals[i].start >= data_start && globals[i].size >= sizeof(void *))
+				add_root(globals[i].start, globals[i].size);
 			continue;
+		}
 		if (i > first)
-			handler(&globals[first], i - first);
+			real_register(&globals[first], i - first);
 		first = i + 1;
 	}
 }
 
+/* A program is never unloaded, so its globals can stay registered. */
 void
-register_globals(struct global *globals, size_t count)
+unregister_globals(struct global *, size_t)
 {
-	without_records(real_register, globals, count);
 }
 
-void
-unregister_globals(struct global *globals, size_t count)
+/* The program itself has no name in this list. */
+static int
+add_library_roots(struct dl_phdr_info *object, size_t, void *)
 {
-	without_records(real_unregister, globals, count);
+	for (size_t i = 0; i < object->dlpi_phnum && object->dlpi_name[0] != '\0'; i++) {
+		const ElfW(Phdr) *segment = &object->dlpi_phdr[i];
+
+		if (segment->p_type == PT_LOAD && (segment->p_flags & PF_W) != 0)
+			/* NOLINTNEXTLINE(performance-no-int-to-ptr): the loader gives addresses as numbers */
+			add_root((const void *)(object->dlpi_addr + segment->p_vaddr), segment->p_memsz);
+	}
+	return 0;
+}
+
+static void
+add_loaded_roots(void)
+{
+	dl_iterate_phdr(add_library_roots, NULL);
+}
+
+/* The search has registered itself earlier, so it runs after this handler. */
+__attribute__((constructor)) static void
+start(void)
+{
+	atexit(add_loaded_roots);
+}
+
+const char *
+leak_options(void)
+{
+	return "use_globals=0";
 }

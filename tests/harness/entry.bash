@@ -16,6 +16,8 @@ enter_tests() {
 	# A sanitizer's default status is 1, which tests often expect. LeakSanitizer guesses the size of a loaded library's
 	# thread-local storage from its address, and crashes if that is 16 bytes into a page.
 	export LSAN_OPTIONS=exitcode=99:intercept_tls_get_addr=0 UBSAN_OPTIONS=exitcode=99
+	# With wider red zones, small blocks have fewer sizes, and the search for leaks walks 256 kB for each size in use.
+	export ASAN_OPTIONS=redzone=256${ASAN_OPTIONS:+:$ASAN_OPTIONS}
 }
 
 # Exports AMQP_URL with a new, empty virtual host, and its name as VHOST. If the broker is not under our control, the
