@@ -8,7 +8,7 @@
  *
  * With Mnesia, the broker also confirms a binding at once if another client is still creating it, and routes by it only
  * later.  A message to an exchange that this session has bound a queue to is therefore retried too.  If the binding
- * was removed instead, the reconnect that follows several nacks creates it again; see limits.c.
+ * was removed instead, the message ends as nacked, unless limits.c reconnects first, which creates the binding again.
  */
 #include <string.h>
 

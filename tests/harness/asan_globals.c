@@ -2,12 +2,12 @@
 /*
  * Keeps the sanitizers' own data out of AddressSanitizer's list of globals, and out of the search for leaks.
  *
- * GCC, unlike clang, guards the record of each UndefinedBehaviorSanitizer check as if it were a variable of the program.
- * These are nine globals in ten, and registering them takes a tenth of a short run. The linker's --wrap sends each
- * object's list through here.
+ * GCC, unlike clang, guards the record of each UBSan check as if it were a variable of the program. These are nine
+ * globals in ten, and registering them takes a tenth of a short run. The linker's --wrap sends each object's list
+ * through here.
  *
- * LeakSanitizer would search those records and its own tables for pointers, which are 8 MB and take a fifth of a short
- * run. It gets only the program's variables and the data of shared libraries, so it can find more leaks, but not fewer.
+ * Those records and LeakSanitizer's own tables are 8 MB, and searching them for pointers takes a fifth of a short run.
+ * The search gets only the program's variables and the data of shared libraries, so it can find no fewer leaks.
  */
 
 #include <link.h>

@@ -8,8 +8,8 @@
  *
  * Before RabbitMQ 4.1, a new quorum queue takes messages a moment before its TTL applies.  Only the client that creates
  * it is made to wait, and no client can tell whether it was that one.  Such a message would never expire, and would
- * hold up all later ones.  A message for a queue that may be new therefore carries the time as its own expiration,
- * which the broker removes when it sends the message on.
+ * hold up all later ones.  A delayed message therefore carries the time as its own expiration, and so does a retry
+ * whose worker has just declared the queue.  The broker removes it when it sends the message on.
  */
 #ifndef PAUSE_H
 #define PAUSE_H
