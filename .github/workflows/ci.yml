@@ -27,7 +27,7 @@ jobs:
       matrix:
         image:
           - debian:12.15-slim@sha256:734a72b3d6142a71993b4bc580ca01d8ca687f77a2c422d96a961d3376b179bc
-          - debian:13.7-slim@sha256:a72b4433de1cf7d6bae0c4cee74d0547f58601a643b3375f070c51600d63b6b2
+          - debian:13.8-slim@sha256:8aa5a7bf5a1955bddbe7d74fcdd0b91ab30e74362a8b73af672b0481b35b44a0
         preset: [dev, release, clang]
         include:
           - tier: --wide
@@ -71,7 +71,7 @@ jobs:
         tag:
           - 3.13.7-management@sha256:e582c0bc7766f3342496d8485efb5a1df782b5ce3886ad017e2eaae442311f69
           - 4.0.9-management@sha256:c405df63e4fb4fb5e2dfa2177dc367914f5f288b3b6b9ed959cfcc69908742c5
-          - 4.3.7-management@sha256:8e913a7748f808be4ce117c3df11817935775bcd83934d4de92441a7e93e9899
+          - 4.3.8-management@sha256:f86495bb946ec52c4fa1a115ac88c31c9b999b453f3da3835f6efa25f3578a02
     env:
       BROKER_BACKEND: docker
       RABBITMQ_TAG: ${{ matrix.tag }}
@@ -101,7 +101,7 @@ jobs:
     timeout-minutes: 15
     services:
       rabbitmq:
-        image: rabbitmq:4.3.7-management@sha256:8e913a7748f808be4ce117c3df11817935775bcd83934d4de92441a7e93e9899
+        image: rabbitmq:4.3.8-management@sha256:f86495bb946ec52c4fa1a115ac88c31c9b999b453f3da3835f6efa25f3578a02
         ports: ["5672:5672"]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
