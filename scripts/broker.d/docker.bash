@@ -44,6 +44,7 @@ docker_up() {
 	port=$(free_port) || return
 	{
 		echo "export RABBITMQ_PORT=$port RABBITMQ_TLS_PORT=$((port + 5000)) RABBITMQ_MGMT_PORT=$((port + 10000))"
+		echo "export RABBITMQ_ERLANG_PORT=$((port + 2500))"
 		echo "export RABBITMQ_TAG=${RABBITMQ_TAG:-4.3-management} RABBITMQ_TLS_DIR=$dir/tls"
 		echo "project=rmq-tools-$port port=$port"
 	} >"$dir/docker.env"
@@ -55,6 +56,8 @@ docker_up() {
 	docker_compose ps -q rabbitmq >"$dir/container" 2>/dev/null
 	echo "amqp://guest:guest@127.0.0.1:$port" >"$dir/url"
 	docker_await
+	docker exec -u rabbitmq "$(<"$dir/container")" cat /var/lib/rabbitmq/.erlang.cookie |
+		(umask 077 && cat >"$dir/.erlang.cookie")
 }
 
 docker_await() {
@@ -99,8 +102,15 @@ docker_rabbitmqctl() { # ARG...
 	docker exec -u rabbitmq "$(<"$dir/container")" rabbitmqctl "$@"
 }
 
+# `docker exec` costs much more than the call itself, so this machine's Erlang is used if it has one.
 docker_erl_call() { # ARG...
-	docker exec -i -u rabbitmq "$(<"$dir/container")" "${ctl_erl_call[@]}" -address 127.0.0.1:25672 "$@"
+	# shellcheck source=/dev/null
+	. "$dir/docker.env"
+	if command -v erl >/dev/null; then
+		HOME=$dir "${ctl_erl_call[@]}" -address "127.0.0.1:$RABBITMQ_ERLANG_PORT" "$@"
+	else
+		docker exec -i -u rabbitmq "$(<"$dir/container")" "${ctl_erl_call[@]}" -address 127.0.0.1:25672 "$@"
+	fi
 }
 
 docker_ctl() {

@@ -92,6 +92,7 @@ private_join() { # PORT
 # from /etc/rabbitmq. The long name with an address works whatever the host is called. A node under
 # systemd is the process that we start, not a child of it, and stops in order on SIGTERM.
 # -rmq_tools marks the process as ours. +stbt u unbinds the schedulers, or all nodes would compete for the first core.
+# Below the level "notice", the log would have four lines for each connection.
 private_environment() { # PORT SBIN
 	local interface="-kernel inet_dist_use_interface {${private_address//./,}}"
 	cat <<-END
@@ -107,6 +108,7 @@ private_environment() { # PORT SBIN
 		RABBITMQ_ENABLED_PLUGINS_FILE=$dir/enabled_plugins
 		RABBITMQ_MNESIA_BASE=$dir/data
 		RABBITMQ_LOG_BASE=$dir
+		RABBITMQ_LOG=notice
 		RABBITMQ_PID_FILE=$dir/data/pid
 		RABBITMQ_GENERATED_CONFIG_DIR=$dir/data/config
 		RABBITMQ_DIST_PORT=$(($1 + 10000))
