@@ -171,7 +171,6 @@ set_tests_properties(sweep_calls.soak PROPERTIES COST 200000 PROCESSORS 5 TIMEOU
 add_test(NAME soak_fuzz COMMAND ${PROJECT_SOURCE_DIR}/scripts/fuzz 600)
 add_test(NAME soak_planted COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/planted/run)
 set_tests_properties(soak_fuzz soak_planted PROPERTIES LABELS soak TIMEOUT 3600 PROCESSORS 2 COST 100000)
-set_tests_properties(soak_fuzz PROPERTIES SKIP_RETURN_CODE 69)
 
 # Cases with short time limits run after all other tests, whose load would use up those limits. They mostly wait, so a
 # few run at once.

@@ -26,7 +26,24 @@ jobs:
         with:
           init-shell: none
       - run: scripts/github-toolchain
-      - run: scripts/test --soak
+      - run: scripts/test --soak -E soak_fuzz
+
+  # Ubuntu lacks clang-22, so the soak job cannot fuzz.
+  fuzz:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    container:
+      image: debian:13.8-slim@sha256:8aa5a7bf5a1955bddbe7d74fcdd0b91ab30e74362a8b73af672b0481b35b44a0
+      options: --cap-add SYS_PTRACE # for the search for leaks
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3.2.1
+        with:
+          init-shell: none
+      - run: scripts/github-toolchain gcc cmake
+      - run: scripts/fuzz 600
 
   units:
     runs-on: ubuntu-24.04
