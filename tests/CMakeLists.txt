@@ -47,12 +47,12 @@ if(HAVE_STATIC_SANITIZERS AND SANITIZE MATCHES address AND CMAKE_C_COMPILER_ID S
   target_link_libraries(overflow_global PRIVATE flags)
   set_target_properties(overflow_global PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
   add_test(NAME harness_globals COMMAND overflow_global)
-  set_tests_properties(harness_globals PROPERTIES LABELS "harness;core" PASS_REGULAR_EXPRESSION global-buffer-overflow)
+  set_tests_properties(harness_globals PROPERTIES LABELS "harness;core;brokerless" PASS_REGULAR_EXPRESSION global-buffer-overflow)
   add_executable(leak_beside_global harness/leak_beside_global.c)
   target_link_libraries(leak_beside_global PRIVATE flags)
   set_target_properties(leak_beside_global PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
   add_test(NAME harness_leaks COMMAND leak_beside_global)
-  set_tests_properties(harness_leaks PROPERTIES LABELS "harness;core"
+  set_tests_properties(harness_leaks PROPERTIES LABELS "harness;core;brokerless"
     PASS_REGULAR_EXPRESSION "SUMMARY: AddressSanitizer: [1-8]000 byte\\(s\\) leaked")
 endif()
 
@@ -61,13 +61,14 @@ if(CMOCKA_FOUND)
 endif()
 add_subdirectory(fuzz)
 
-set(environment RMQ_BIN=${CMAKE_BINARY_DIR}/bin RMQ_MAN=${CMAKE_BINARY_DIR}/man)
+set(environment RMQ_BIN=${CMAKE_BINARY_DIR}/bin RMQ_MAN=${CMAKE_BINARY_DIR}/man
+  RMQ_BUILT_TESTS=${CMAKE_BINARY_DIR}/tests)
 
 file(GLOB lints CONFIGURE_DEPENDS lint/*.sh)
 foreach(script IN LISTS lints)
   get_filename_component(name ${script} NAME_WE)
   add_test(NAME lint_${name} COMMAND sh ${script} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-  set_tests_properties(lint_${name} PROPERTIES LABELS "lint;core" TIMEOUT 600
+  set_tests_properties(lint_${name} PROPERTIES LABELS "lint;core;brokerless" TIMEOUT 600
     SKIP_RETURN_CODE 77 ENVIRONMENT "${environment}")
 endforeach()
 set_tests_properties(lint_scripts lint_reconfigure PROPERTIES LABELS "lint;slow" TIMEOUT 2400)
@@ -86,7 +87,7 @@ function(add_bats_test file file_tags test_tags)
   set(labels ${CMAKE_MATCH_1})
   set(stem ${CMAKE_MATCH_1}_${CMAKE_MATCH_2})
   set(name ${stem})
-  foreach(tag core slow harm soak timing)
+  foreach(tag core slow harm soak weekly timing)
     if(tag IN_LIST tags)
       string(APPEND name .${tag})
       list(APPEND filter ${tag})
@@ -94,8 +95,8 @@ function(add_bats_test file file_tags test_tags)
       list(APPEND filter !${tag})
     endif()
   endforeach()
-  if(newbroker IN_LIST tags AND NOT soak IN_LIST tags)
-    set(newbroker_tests ${newbroker_tests} ${name} PARENT_SCOPE)
+  if(oldbroker IN_LIST tags AND NOT soak IN_LIST tags)
+    set(oldbroker_tests ${oldbroker_tests} ${name} PARENT_SCOPE)
   endif()
   if(TEST ${name})
     return()
@@ -116,10 +117,10 @@ function(add_bats_test file file_tags test_tags)
     set(limit 600)
   else()
     list(APPEND labels wide)
-    if(anybroker IN_LIST file_tags)
-      list(APPEND labels anybroker) # .ci/run does not repeat these against its container
-    endif()
     set(limit 600)
+  endif()
+  if(weekly IN_LIST tags)
+    list(APPEND labels weekly)
   endif()
   if(harm IN_LIST tags)
     list(APPEND labels harm)
@@ -149,13 +150,14 @@ foreach(file IN LISTS scenarios)
   endforeach()
 endforeach()
 # This tag forms no tests of its own, so harness/run-bats picks its cases.
-list(REMOVE_DUPLICATES newbroker_tests)
-set_property(TEST ${newbroker_tests} APPEND PROPERTY LABELS newbroker)
+list(REMOVE_DUPLICATES oldbroker_tests)
+set_property(TEST ${oldbroker_tests} APPEND PROPERTY LABELS oldbroker)
 set_tests_properties(tools_guarantees.core tools_interop.core PROPERTIES COST 50000) # the longest of their tier
 # Each has a hundred cells with time limits, which the broker misses beside the starts of other brokers. They run first,
 # so that no other test has to end before them.
-set_tests_properties(links_table.slow tools_worker_contract.slow PROPERTIES RUN_SERIAL ON COST 400000)
-set_tests_properties(conservation_compare.slow conservation_conservation.slow PROPERTIES COST 150000)
+set_tests_properties(links_table.slow.harm tools_worker_contract.slow
+  PROPERTIES RUN_SERIAL ON COST 400000)
+set_tests_properties(conservation_compare.slow.weekly conservation_conservation.slow PROPERTIES COST 150000)
 # These take minutes, although their files are small.
 set_tests_properties(compat_compat.slow endings_table.slow faults_memory.slow tools_static.slow lint_scripts
   PROPERTIES COST 140000)

@@ -45,7 +45,7 @@ jobs:
           init-shell: none
       - run: scripts/github-toolchain
       - run: scripts/test ${{ matrix.tier }} --preset ${{ matrix.preset }}
-      - run: scripts/test --rest -L unit --preset ${{ matrix.preset }}
+      - run: scripts/test -L unit -L slow --preset ${{ matrix.preset }}
         if: matrix.tier == '--wide'
 
   lint:

@@ -45,6 +45,35 @@ jobs:
       - run: scripts/github-toolchain gcc cmake
       - run: scripts/fuzz 600
 
+  full:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    container:
+      image: debian:12.15-slim@sha256:734a72b3d6142a71993b4bc580ca01d8ca687f77a2c422d96a961d3376b179bc
+      options: --privileged # for the namespaces of the fresh roots and of the private engine
+      volumes: [/tmp] # the engine cannot keep its images on the container's own file system
+    env:
+      HOME: /root # GitHub's belongs to another user
+      LANG: C.UTF-8
+      GIT_CONFIG_COUNT: 1 # so does the workspace
+      GIT_CONFIG_KEY_0: safe.directory
+      GIT_CONFIG_VALUE_0: "*"
+    steps:
+      # The image has no git, so the first checkout has only the files. .ci/root needs the history too.
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3.2.1
+        with:
+          init-shell: none
+      - run: scripts/github-toolchain gcc cmake
+      - run: scripts/bootstrap git ca-certificates
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+          fetch-depth: 0 # for the comparison with the previous release
+      - run: .ci/run --full
+
   units:
     runs-on: ubuntu-24.04
     timeout-minutes: 60

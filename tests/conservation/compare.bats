@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 # Generated scripts give the same results as with the previous release, except for those in tests/compat/differences.
 # RMQ_SOAK=1 compares for ten minutes with a random seed; RMQ_COMPARE holds further options for compare.py.
-# bats file_tags=slow
+# bats file_tags=slow,weekly,oldbroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 # Generated sequences of commands lose and duplicate no message. RMQ_SOAK=1 searches for ten minutes with a random
 # seed; RMQ_CONSERVATION holds further options for run.py, such as "--seed 7 --queues quorum".
-# bats file_tags=slow
+# bats file_tags=slow,oldbroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 # The scenarios of conservation.bats on dead letters that any consumer timeout makes their queue drop. RMQ_CONSERVATION
 # holds further options for run.py.
-# bats file_tags=slow,newbroker
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

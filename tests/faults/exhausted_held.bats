@@ -1,7 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # How a run gives back or saves the exhausted dead letters that it holds; see also exhausted.bats.
-# bats file_tags=newbroker
 # shellcheck disable=SC2016,SC2030,SC2031,SC2034,SC2086,SC2154 # code for other shells; variables of tests, run and spawn; words
 
 bats_require_minimum_version 1.5.0

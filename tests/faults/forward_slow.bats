@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 # Jobs of --forward, and outputs that wait for a full target, that outlast the broker's consumer timeout. The work queue
 # is a quorum queue, because RabbitMQ 4.3 has no such timeout on classic ones.
-# bats file_tags=harm,newbroker
+# bats file_tags=harm,oldbroker
 # shellcheck disable=SC2154,SC2016 # variables of broker.bash and spawn; code for other shells
 
 bats_require_minimum_version 1.5.0

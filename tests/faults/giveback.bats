@@ -110,6 +110,7 @@ wear() { # BODY [OPTION...]
 	for _ in {1..10}; do receive -q "$q" --peek >/dev/null 2>&1; done
 }
 
+# bats test_tags=oldbroker
 @test "what came back ten times is tried again where it is, and goes to the end of its queue as a copy" {
 	limits_classic || skip "here a return does not count"
 	peer exchange "$q.in" topic '{"durable": true}'
@@ -128,6 +129,7 @@ wear() { # BODY [OPTION...]
 	run ! grep -E '"x-delivery-count": ?[0-9]{2}' headers
 }
 
+# bats test_tags=oldbroker
 @test "a copy that may not be made: the message goes back as it is, and is named, 75" {
 	limits_classic || skip "here a return does not count"
 	need_control ctl

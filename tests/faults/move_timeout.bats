@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # move past the broker's consumer timeout.
-# bats file_tags=harm
+# bats file_tags=harm,oldbroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

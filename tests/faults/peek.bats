@@ -65,7 +65,7 @@ expect_all() {
 	sort -nu got | diff - <(seq 20)
 }
 
-# bats test_tags=newbroker
+# bats test_tags=oldbroker
 @test "peeks at a full quorum queue save what they may drop" {
 	overfill --delivery-limit 2
 	for n in {1..5}; do
@@ -94,6 +94,7 @@ expect_all() {
 	done
 }
 
+# bats test_tags=oldbroker
 @test "a worker holds a message near the delivery limit while a full queue rejects its copy" {
 	limits_classic || skip "this broker does not count basic.nack"
 	overfill --delivery-limit 1
@@ -104,6 +105,7 @@ expect_all() {
 	expect_all
 }
 
+# bats test_tags=oldbroker
 @test "a backup that cannot be written is reported" {
 	limits_classic || skip "this broker does not count basic.nack"
 	overfill --delivery-limit 1
@@ -126,7 +128,7 @@ poison() { # OPTION...
 	seq 4 5 | send -l -q "$q"
 }
 
-# bats test_tags=newbroker
+# bats test_tags=oldbroker
 @test "a peek, a dry run and a move stop after three closes without progress" {
 	for type in quorum classic; do
 		for command in "receive --peek -q" "move --dry-run -e amq.direct" "move --filter .=5 -e amq.direct"; do
@@ -139,7 +141,7 @@ poison() { # OPTION...
 	done
 }
 
-# bats test_tags=newbroker
+# bats test_tags=oldbroker
 @test "the neighbours of a poison message reach a receiver and a worker" {
 	base=$q
 	for name in receive worker; do
@@ -155,7 +157,7 @@ poison() { # OPTION...
 	done
 }
 
-# bats test_tags=newbroker
+# bats test_tags=oldbroker
 @test "the dead-letter queue of --setup is examined without a warning, unlike another of such a name" {
 	worker --setup -q "$q"
 	declare_queue "$q.old.dead" '{"x-queue-type": "quorum", "x-delivery-limit": 1000000}'

@@ -9,7 +9,7 @@ setup_file() { new_vhost; }
 teardown() { end_spawned; }
 
 @test "no delivery after RMQ_STOPPED, one answer for each order, no hang" {
-	local program=${RMQ_BIN:-$tests/../build/dev/bin}/../tests/random_calls
+	local program=${RMQ_BUILT_TESTS:-${RMQ_BIN:-$tests/../build/dev/bin}/../tests}/random_calls
 	local seed=$RMQ_SEED rounds=${RMQ_CALLS_ROUNDS:-$((${RMQ_SOAK:-0} ? 400 : 40))} lane
 	[ -x "$program" ] || skip "random_calls is not built beside these programs"
 	cd "$BATS_TEST_TMPDIR"

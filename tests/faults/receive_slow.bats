@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 # receive whose reader stops for longer than the broker waits for acknowledgements, and whose disk is
 # full. The broker must be one's own.
-# bats file_tags=slow,newbroker
+# bats file_tags=slow
 
 # Assigned in broker.bash and by spawn.
 # shellcheck disable=SC2154
@@ -59,17 +59,17 @@ stop_reading() { # TYPE
 	echo "# $q: $(($(wc -l <got) - 100)) twice; $(tr '\n' '|' <stuck.err)" >&3
 }
 
-# bats test_tags=harm
+# bats test_tags=harm,oldbroker
 @test "a reader that stops past the consumer timeout: classic queue" {
 	limits_classic || skip "these brokers do not limit it"
 	stop_reading classic
 }
 
-# bats test_tags=harm
+# bats test_tags=harm,oldbroker
 @test "a reader that stops past the consumer timeout: quorum queue" { stop_reading quorum; }
 
 # The first prefetch takes this reader more than twice the timeout.
-# bats test_tags=harm
+# bats test_tags=harm,oldbroker
 @test "a reader that is too slow for the first prefetch still empties the queue" {
 	need_control ctl
 	be_impatient 1000 250
@@ -103,6 +103,7 @@ stop_reading() { # TYPE
 	done
 }
 
+# bats test_tags=oldbroker
 @test "a full disk is 74, the file holds whole messages, and all the others are in the queue" {
 	need_mounts
 	local fill
@@ -119,7 +120,7 @@ stop_reading() { # TYPE
 	done
 }
 
-# bats test_tags=harm
+# bats test_tags=harm,oldbroker
 @test "the broker's default prefetch does not make the type probe subscribe to a stream" {
 	need_control ctl
 	queue declare --queue-type=stream events

@@ -195,7 +195,7 @@ start_long_page() { # NAME COMMAND...
 }
 
 # Since RabbitMQ 4.3, a message without a priority overtakes those of priority 1.
-# bats test_tags=slow,newbroker
+# bats test_tags=slow,oldbroker
 @test "arrivals without a priority hide no older message of a low priority" {
 	spawn_proxy --delay 0.024
 	rm proxy.out

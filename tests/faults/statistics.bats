@@ -51,6 +51,7 @@ check_says() { # TEXT ARG...
 	await 60 lists 'unknown unknown 1 0 0 0' "$q.*"
 }
 
+# bats test_tags=oldbroker
 @test "a suspended queue does not affect the check of another, nor the wait for it" {
 	queue declare --queue-type classic "$q"
 	queue declare --queue-type classic "$q.stuck"

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # Scans of a quorum queue whose delivery limit is low and not stated, where every requeue counts against it.
-# bats file_tags=newbroker
 # shellcheck disable=SC2016,SC2030,SC2031,SC2086,SC2154 # code for other shells; variables of tests, run and spawn; words
+# bats file_tags=oldbroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 # worker whose command takes longer than the broker waits for acknowledgements. The broker must be
 # one's own.
-# bats file_tags=harm,newbroker
+# bats file_tags=harm,oldbroker
 
 # Assigned in broker.bash and by spawn; for await.
 # shellcheck disable=SC2154,SC2016

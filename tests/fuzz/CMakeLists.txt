@@ -19,7 +19,7 @@ foreach(source IN LISTS targets)
   target_sources(${name} PRIVATE replay.c)
   file(GLOB inputs CONFIGURE_DEPENDS corpus/${corpus}/*)
   add_test(NAME ${name} COMMAND ${name} ${inputs})
-  set_tests_properties(${name} PROPERTIES LABELS "fuzz;core" TIMEOUT 120)
+  set_tests_properties(${name} PROPERTIES LABELS "fuzz;core;brokerless" TIMEOUT 120)
 endforeach()
 
 # The clock is the target's, and the end of a program is not the end of it.

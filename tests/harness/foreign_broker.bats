@@ -36,7 +36,7 @@ copy_checkout() {
 	cp -R "$tests"/../{scripts,docker-compose*.yml} .
 	ln -s "$tests" tests
 	ln -s "$bin" build/release/bin
-	echo "subdirs($bin/../tests)" >build/dev/CTestTestfile.cmake
+	echo "subdirs(${RMQ_BUILT_TESTS:-$bin/../tests})" >build/dev/CTestTestfile.cmake
 	echo '#!/bin/sh' | tee scripts/bootstrap | install /dev/stdin bin/cmake
 	PATH=$PWD/bin:$PATH
 }

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # is_settled of broker.bash, which reads the broker's internals.
-# bats file_tags=newbroker
+# bats file_tags=oldbroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -7,8 +7,7 @@ load ../broker
 
 setup_file() { new_vhost; }
 
-# bats test_tags=slow
+# bats test_tags=slow,harm
 @test "every program does as the table says on narrow and unsteady links" {
-	need_steady_broker
 	"$tests/links/play.py" 3>&-
 }

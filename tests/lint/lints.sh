@@ -86,12 +86,17 @@ for line in '[ -e a ] && [ -e b ]' '[[ -e a ]] && b' '! a' 'for a in b; do ! a; 
 	finds assertions.sh 'a.bats:2: a failure here is ignored' "$tmp/tests/a.bats"
 done
 
-for line in 'can_delay || skip old' 'if limits_classic; then a; fi' indirect; do
-	printf '%s\n' 'indirect() { be_impatient 1 1; }' '# bats test_tags=slow' '@test "a" {' "$line" '}' >"$tmp/tests/a.bats"
-	finds newbroker.sh 'a.bats:3: this case depends on RabbitMQ 4.3' "$tmp/tests/a.bats"
-	sed 's/=slow/&,newbroker/' "$tmp/tests/a.bats" >"$tmp/tests/b.bats"
-	sh "$here/newbroker.sh" "$tmp/tests/b.bats" || bad=1
+echo 'is_old() { peer version | grep -q ^3; }' >"$tmp/tests/shared.bash"
+# shellcheck disable=SC2016 # lines of a case
+for line in 'is_old || skip new' 'if [[ $(peer version) == 3.* ]]; then a; fi' indirect; do
+	printf '%s\n' 'load shared' 'indirect() { is_old; }' '# bats test_tags=slow' '@test "a" {' "$line" '}' \
+		>"$tmp/tests/a.bats"
+	finds oldbroker.sh "a.bats:4: this case depends on the broker's version" "$tmp/tests/a.bats"
+	sed 's/=slow/&,oldbroker/' "$tmp/tests/a.bats" >"$tmp/tests/b.bats"
+	sh "$here/oldbroker.sh" "$tmp/tests/b.bats" || bad=1
 done
+printf '%s\n' 'load shared' '@test "a" {' '	can_delay || skip old' is_old '}' >"$tmp/tests/a.bats"
+sh "$here/oldbroker.sh" "$tmp/tests/a.bats" || bad=1
 
 mkdir "$tmp/tests/planted"
 cp "$here/../planted/run" "$tmp/tests/planted"

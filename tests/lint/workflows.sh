@@ -18,7 +18,7 @@ def check_step(file, step):
         check(re.fullmatch(r'\./|[\w/-]+@[0-9a-f]{40}', step['uses']), file, 'no hash:', step['uses'])
     else:
         script = shlex.split(step['run'])[0].replace('$GITHUB_ACTION_PATH/', '')
-        check(script.startswith(('scripts/', 'packaging/')) and os.access(script, os.X_OK), file, 'no script:', step['run'])
+        check(script.startswith(('scripts/', 'packaging/', '.ci/')) and os.access(script, os.X_OK), file, 'no script:', step['run'])
         check('\n' not in step['run'] and '${{ github' not in step['run'], file, 'not one call:', step['run'])
 
 for file in sys.argv[1:]:

@@ -52,6 +52,7 @@ refuses() { # VERSION
 }
 
 # shellcheck disable=SC2154 # set by spawn_proxy
+# bats test_tags=oldbroker
 @test "the version that the broker of AMQP_URL announces" {
 	export BROKER_BACKEND=url
 	[ "$(scripts/broker version)" = "$(peer version)" ]

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: MIT
 # The checkpoint of a plain file, when the part of the file that it has passed changes.
 # shellcheck disable=SC2154 # variables of run and spawn
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

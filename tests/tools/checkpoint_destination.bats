@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: MIT
 # A sender's checkpoint belongs to one destination.
-# bats file_tags=anybroker
 # shellcheck disable=SC2030,SC2031 # each test has its own variables
 
 bats_require_minimum_version 1.5.0

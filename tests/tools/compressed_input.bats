@@ -1,7 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # Compressed input is refused where lines or JSON are expected, and is ordinary data everywhere else.
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

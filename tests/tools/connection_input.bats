@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: MIT
 # URLs, configuration files and password files as people type and save them.
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

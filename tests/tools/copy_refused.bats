@@ -30,6 +30,7 @@ no_word_of_a_copy() { [[ $output != *'cannot keep routing key'* && $output != *'
 	await_depth 30 $((600 - $(wc -l <ran))) "$q"
 }
 
+# bats test_tags=oldbroker
 @test "a read-only peek meets messages near their delivery limit" {
 	limits_classic || skip 'this broker does not count a requeue'
 	for _ in 1 2; do receive -q "$q" --peek >/dev/null; done

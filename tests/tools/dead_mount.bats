@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: MIT
 # Network mounts whose server is gone, as tests/preload/dead_mount.c imitates them.
 # shellcheck disable=SC2154 # variables of run and spawn
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

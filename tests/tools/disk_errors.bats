@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: MIT
 # Disks that fail, and mounts that lack something, as tests/preload/failing_disk.c imitates them.
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -32,6 +32,7 @@ setup() { x=diversion_$BATS_TEST_NUMBER; }
 	done
 }
 
+# bats test_tags=oldbroker
 @test "a consistent-hash exchange causes a warning" {
 	local warning="warning: exchange '$x' (x-consistent-hash) gives each message to one queue, so other queues will miss those that arrive here"
 	exchange declare "$x" x-consistent-hash || skip 'the broker lacks the plugin'

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 # queue and exchange warn when something durable depends on a transient exchange.
+# bats file_tags=oldbroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

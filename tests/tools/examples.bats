@@ -537,7 +537,6 @@ refuse_deletion() { # SECS
 	[ "$(receive -q old-orders -c 1 -W 60)" = held ]
 }
 
-# bats test_tags=newbroker
 @test "the examples that move and delete a queue keep native retries that are not yet due" {
 	need_control management
 	can_delay || skip 'needs RabbitMQ 4.3'

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: MIT
 # Carrying files: warnings where a name is lost or is sent in place of the content, and the manual's recipe.
 # shellcheck disable=SC2154 # variables of broker.bash and of run
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

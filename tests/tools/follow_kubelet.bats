@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: MIT
 # --follow beside the kubelet, and other rotators that compress through a temporary name or give archives a new time.
 # shellcheck disable=SC2154,SC2034,SC2030,SC2031,SC2119,SC2016 # follow.bash sets q and reads log
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

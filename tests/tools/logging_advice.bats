@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: MIT
 # Which errors and help texts lead to the ways of logging that survive an outage.  remedies.bats follows their words.
 # shellcheck disable=SC2030,SC2031 # each case has its own variables
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

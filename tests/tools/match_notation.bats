@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: MIT
 # Lists, regular expressions and topic patterns where a filter takes a glob or a text.
 # shellcheck disable=SC2154 # variables of run
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

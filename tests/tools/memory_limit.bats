@@ -121,6 +121,7 @@ expect_read_ahead() { # LEAST_MIB MOST_MIB ARG...
 	[ "$(receive -q "$q.next" -c 1 -F %S)" -eq 5000000 ]
 }
 
+# bats test_tags=oldbroker
 @test "a peek warns of the messages that it keeps because of their delivery limit" {
 	queue declare --queue-type quorum "$q"
 	limits_classic || skip "since 4.3 a peek does not count against the delivery limit"

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: MIT
 # Slips in a move's options that would spoil or misroute the copies.
 # shellcheck disable=SC2154 # variables of run
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

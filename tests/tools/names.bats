@@ -52,6 +52,7 @@ setup() { cd "$BATS_TEST_TMPDIR" || return; }
 	[ "$(depth plain)" = 0 ]
 }
 
+# bats test_tags=oldbroker
 @test "a name with a carriage return or a BOM is used, with a warning" {
 	local q=altered
 	run -0 queue declare "$q"$'\r'

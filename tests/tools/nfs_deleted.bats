@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: MIT
 # An NFS client renames an open file that is deleted. These cases do the same on a local file system.
 # shellcheck disable=SC2016,SC2154 # code for other shells; variables of run and spawn
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: MIT
 # Without a locale, as under cron, printable UTF-8 is escaped only on a terminal.
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -123,6 +123,7 @@ has_key() { # QUEUE KEY
 	run -1 peer exchange "$q.gone.rmq-return" fanout '{"passive": true}'
 }
 
+# bats test_tags=oldbroker
 @test "a protective copy keeps the key" {
 	start --queue-type quorum
 	receive -q "$q" --peek --delivery-limit 0

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: MIT
 # Root uses the spool, checkpoint or --once file of another user, who must be able to go on with it afterwards.
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: MIT
 # Output that other processes write to as well, that an earlier run has left incomplete, or that names a descriptor.
 # shellcheck disable=SC2016,SC2154 # code for other shells; variables of run and spawn
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

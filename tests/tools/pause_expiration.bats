@@ -33,7 +33,7 @@ replace_without_ttl() { # QUEUE EXCHANGE [KEY]
 }
 
 # The worker must fail its job within ten seconds of its declaration.
-# bats test_tags=slow,timing
+# bats test_tags=slow,timing,oldbroker
 @test "a job returns from a new retry queue whose TTL does not apply yet, with its own expiration" {
 	applies_ttl_late || skip 'this broker creates a queue with its TTL'
 	spawn w worker -q "$queue" --attempts 2 --delays 200ms --hold 0 sh -c 'echo "$AMQP_EXPIRATION" >>seen; false'

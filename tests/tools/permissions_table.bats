@@ -3,7 +3,7 @@
 # Runs each row of the manual's tables of permissions, as a user who has exactly those.  A case is named like the first
 # cell of its row, without markup.  A command that would wait for something it may not see fails at its -W.
 # shellcheck disable=SC2030,SC2031 # each case has its own variables
-# bats file_tags=slow
+# bats file_tags=slow,oldbroker
 
 bats_require_minimum_version 1.5.0
 load ../broker
@@ -198,7 +198,6 @@ fails_twice() { # [OPTION...]
 	fails_twice
 }
 
-# bats test_tags=newbroker
 @test "worker since RabbitMQ 4.2.6, to find and count its retry queues" {
 	fill "$queue" 1
 	if restricts_lookups; then
@@ -268,7 +267,6 @@ count_keyed() { receive -q "$queue" -c "$1" -W 60 -J | grep -c "\"routing_key\":
 	await_depth 60 1 "$queue.dead"
 }
 
-# bats test_tags=newbroker
 @test "rpc-call --require-server since RabbitMQ 4.2.6" {
 	queue declare "$queue"
 	grant "$senders" "$row"
@@ -280,7 +278,6 @@ count_keyed() { receive -q "$queue" -c "$1" -W 60 -J | grep -c "\"routing_key\":
 	[ "$output" = call ]
 }
 
-# bats test_tags=newbroker
 @test "--delay or --at since RabbitMQ 4.2.6, to notice that the queue is missing" {
 	grant '--delay, --at' "$row"
 	as_user 67 send -q "$queue" --delay 1 -W 60 job

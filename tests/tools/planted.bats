@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: MIT
 # What another user has laid into a folder where all may write, under a name that a program uses: 73 or 78, and
 # what it leads to stays as it is. Linux itself looks after that only where fs.protected_symlinks is set.
-# bats file_tags=anybroker
 
 # shellcheck disable=SC2154 # assigned by bats
 

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: MIT
 # Runs on the files that a power cut leaves: with NULs at their end, or with an unfinished line.
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

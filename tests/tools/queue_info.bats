@@ -40,7 +40,7 @@ consumers     billing-2, 127.0.0.1:60001, user app, prefetch 1
 	[ "$(grep -c /api/channels/ mock.out)" -le 16 ]
 }
 
-# bats test_tags=newbroker
+# bats test_tags=oldbroker
 @test "queue check serves a monitoring user who has no permissions" {
 	need_control ctl
 	fill watched 7 --queue-type classic

@@ -9,6 +9,7 @@ load queue_info
 # From RabbitMQ 4.4 on, a quorum queue may list a cancelled consumer until its messages are settled.
 may_list_cancelled() { [ "$1" = quorum ] && peer version | grep -qE '^(4\.[4-9]|4\.[1-9][0-9]|[5-9])'; } # TYPE
 
+# bats test_tags=oldbroker
 @test "one consumer works, one hangs, and one has cancelled" {
 	for type in classic quorum; do
 		fill "three_$type" 5000 --queue-type "$type"
@@ -56,6 +57,7 @@ may_list_cancelled() { [ "$1" = quorum ] && peer version | grep -qE '^(4\.[4-9]|
 }
 
 # Quick jobs raise the prefetch. The long job then lasts until the worker is gone.
+# bats test_tags=oldbroker
 @test "workers that have yielded still hold their messages" {
 	cat >handler <<-'END'
 		while read -r id envelope; do
@@ -86,6 +88,7 @@ may_list_cancelled() { [ "$1" = quorum ] && peer version | grep -qE '^(4\.[4-9]|
 	[ -z "$(grep GET requests | sort | uniq -d)" ]
 }
 
+# bats test_tags=oldbroker
 @test "a hung consumer whose prefetch is per channel, as Celery's is" {
 	limits_classic || skip 'RabbitMQ 4.3 has no prefetch per channel'
 	fill celery 10 --queue-type classic

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # What queue info says about the messages of send --delay.
-# bats file_tags=slow
+# bats file_tags=slow,oldbroker
 
 bats_require_minimum_version 1.5.0
 load ../broker
@@ -10,7 +10,6 @@ counts() { # QUEUE COUNT MIN MAX
 	queue info -J "$1" | grep "\"delayed_sends\":$2,\"delayed_sends_min\":$3,\"delayed_sends_max\":$4,"
 }
 
-# bats test_tags=newbroker
 @test "delayed messages are counted if they are certain to be the queue's, and otherwise bounded or unknown" {
 	for name in mine other bystander; do queue declare --queue-type classic "$name"; done
 	queue bind mine amq.direct key

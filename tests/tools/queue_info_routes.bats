@@ -98,6 +98,7 @@ for i in range(400):
 	finds backoff no_consumer
 }
 
+# bats test_tags=oldbroker
 @test "an old broker drops dead letters on their way to a stream" {
 	local answer='arrives in queue archive'
 	queue declare --queue-type stream archive

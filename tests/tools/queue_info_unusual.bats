@@ -56,7 +56,7 @@ use_mock() { # STATE
 	done
 }
 
-# bats test_tags=slow,newbroker
+# bats test_tags=slow
 @test "a consumer of a quorum queue exceeds its timeout, alone or beside one that works" {
 	can_delay || skip 'before RabbitMQ 4.3, the timeout closes the channel'
 	keep_timers_set

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: MIT
 # Names as people bring them to queue and exchange.
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

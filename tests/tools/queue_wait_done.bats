@@ -50,7 +50,7 @@ outlasts_retries() { # FAILURES JOB-SECS WORKER-OPTION...
 	outlasts_retries 3 0 --delays 300ms,600ms --retry-type classic --queue-type classic
 }
 
-# bats test_tags=slow,newbroker
+# bats test_tags=slow
 @test "--done outlasts native retries" {
 	can_delay || skip 'needs RabbitMQ 4.3'
 	outlasts_retries 1 0 --delays 20s --retry-type native

@@ -207,6 +207,7 @@ configure() { # LINE...
 	exchange stat "$x.2" # the end of a binding would have deleted it
 }
 
+# bats test_tags=oldbroker
 @test "a listener is refused on an exchange that gives each message to one queue" {
 	exchange declare "$x" x-consistent-hash || skip 'the broker lacks the plugin'
 	run -77 receive-logs --read-only --until-empty -e "$x" 1

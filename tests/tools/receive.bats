@@ -465,7 +465,7 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 	[ ! -s stuck.err ]
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,oldbroker
 @test "a large message is in memory once, however slow the reader" {
 	random_bytes 50000000 >big
 	send -q "$q" -f big 2>big.err || skip "$(cat big.err)"

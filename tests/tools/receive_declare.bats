@@ -24,7 +24,7 @@ setup() {
 	done
 }
 
-# bats test_tags=newbroker
+# bats test_tags=oldbroker
 @test "a durable queue on a transient exchange gets a warning" {
 	warning="receive-logs: warning: exchange '$q' is transient: a broker restart can drop its binding to queue '$q'$(khepri_caveat); use an exchange created with --durable"
 	limits_classic || warning= # it survives a restart

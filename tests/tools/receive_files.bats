@@ -1,7 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # receive --output-dir: a file for each message, complete and on the disk before it is acknowledged.
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

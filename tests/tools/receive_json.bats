@@ -1,7 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # receive -J: a message as a line of JSON.
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -181,7 +181,7 @@ redelivered() { grep -c '"redelivered": *true' "$1" || true; }
 	sed -n 's/.*Received //p' recv.out | cmp - <(seq 500)
 }
 
-# bats test_tags=harm
+# bats test_tags=harm,oldbroker
 @test "a short run needs only one consumer on its channel" {
 	need_control ctl
 	peer version | grep -qE '^(3\.13|[4-9])\.' || skip "consumer_max_per_channel needs RabbitMQ 3.13"

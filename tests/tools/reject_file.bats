@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: MIT
 # A sender's --reject-file that is rotated or removed while the sender runs.
 # shellcheck disable=SC2016,SC2154 # code for other shells; variables of run and spawn
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: MIT
 # Output files that are rotated, truncated or deleted under a running program, and readers that exit.
 # shellcheck disable=SC2016,SC2030,SC2031,SC2154 # code for other shells; each case has its own variables; run and spawn
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

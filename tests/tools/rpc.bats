@@ -230,7 +230,7 @@ for line in sys.stdin:
 	run -0 rpc-call -q "$q" --require-server request
 }
 
-# bats test_tags=slow,newbroker
+# bats test_tags=slow,oldbroker
 @test "--require-server warns only a user who may not count the consumers" {
 	need_control ctl vhosts
 	serve 'cat'
@@ -586,6 +586,7 @@ rejected_replies_are() { # N
 	drop "answers_$q"
 }
 
+# bats test_tags=oldbroker
 @test "a transient queue is served as it is" {
 	declare_queue "$q" '{}' '{"durable": false}' 2>/dev/null || skip "this broker refuses transient queues"
 	serve 'cat'

@@ -316,7 +316,7 @@ have_started() { [ -e reply-to ] && [ "$(wc -l <reply-to)" -ge "$1" ]; } # N
 	END
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,oldbroker
 @test "where the default queue type is stream, the error names --reply-queue-type" {
 	need_control ctl
 	[[ $(peer version) != 3.10.* ]] || skip "this broker has no default queue type"

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: MIT
 # rpc-call --replies and --from: one request, and the replies of several servers.
 # shellcheck disable=SC2154 # variables of run and spawn
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

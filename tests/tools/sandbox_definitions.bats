@@ -242,6 +242,7 @@ loads_shop() {
 	[[ $(./get users && ./get global-parameters) != *'"exported"'* ]]
 }
 
+# bats test_tags=oldbroker
 @test "mirroring is left out on RabbitMQ 4, and only there" {
 	cat >in.json <<-'END'
 		{"policies": [
@@ -280,6 +281,7 @@ loads_shop() {
 	[ "${lines[*]}" = '3 1' ]
 }
 
+# bats test_tags=oldbroker
 @test "the sandbox gets the virtual host's default queue type" {
 	type='"default_queue_type": "quorum"'
 	other='{"name": "other", "default_queue_type": "stream"}'
@@ -298,6 +300,7 @@ loads_shop() {
 	[ -z "$output" ]
 }
 
+# bats test_tags=oldbroker
 @test "the only virtual host's default queue type is read even if it has no objects" {
 	echo '{"vhosts": [{"name": "prod", "default_queue_type": "quorum"}], "queues": []}' >in.json
 	run -0 sandbox --definitions in.json sh -c 'queue declare later && ./get "definitions/$RMQ_SANDBOX" >out.json'
@@ -414,7 +417,7 @@ loads_shop() {
 	END
 }
 
-# bats test_tags=newbroker
+# bats test_tags=oldbroker
 @test "a bound transient queue that the broker skips is named" {
 	type=classic
 	if declare_queue transient '{}' '{"durable": false}'; then
@@ -429,7 +432,7 @@ loads_shop() {
 	[ "$output" = "the broker skipped the queue 'q'; RabbitMQ 4.3, quorum queues and streams need \"durable\": true" ]
 }
 
-# bats test_tags=newbroker
+# bats test_tags=oldbroker
 @test "the argument x-queue-master-locator is named where the broker refuses it" {
 	echo '{"queues": [{"name": "q", "arguments": {"x-queue-master-locator": "min-masters"}}]}' >in.json
 	if declare_queue located '{"x-queue-master-locator": "min-masters"}'; then

@@ -75,7 +75,7 @@ beside_consumer() { # TYPE
 }
 
 # A quorum queue counts each basic.get as a consumer until it has applied the ack.
-# bats test_tags=newbroker
+# bats test_tags=oldbroker
 @test "a move's own gets do not count on a quorum queue whose long name hides its type" {
 	q=$q.$(printf %0150d 0)
 	queue declare --queue-type=quorum "$q"

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: MIT
 # -b, --body of the senders and rpc-call.
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -174,6 +174,7 @@ refuses_password() { # FILE REASON
 	run -0 send -q secret -u "$url" --password-command 'cat password' x
 }
 
+# bats test_tags=core
 @test "--password-file: what is one's own nobody else may read" {
 	[ "$(id -u)" -ne 0 ] || skip "needs an ordinary user"
 	keep_password

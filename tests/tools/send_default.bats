@@ -1,7 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # Senders without a message, and emit-log with a tag but no severity.
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: MIT
 # send -J: envelopes, what options do to them, and where they go.
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

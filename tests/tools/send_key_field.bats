@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: MIT
 # --routing-key-from: a field of each JSON line is its routing key.
 # shellcheck disable=SC2154 # variables of broker.bash and of spawn
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

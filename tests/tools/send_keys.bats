@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: MIT
 # -K: each line carries its routing key. usage.bats has the conflicts with other options.
 # shellcheck disable=SC2154 # variables of broker.bash
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: MIT
 # --multiline if no line ends an entry: the pattern never matches, or a follower is stopped.
 # shellcheck disable=SC2154 # follow.bash sets q
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

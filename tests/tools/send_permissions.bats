@@ -52,7 +52,7 @@ teardown_file() { delete_guest rmq-test-least_privilege || true; }
 	[[ $output == *"rmq-delay.queue.$t"* ]]
 }
 
-# bats test_tags=newbroker
+# bats test_tags=oldbroker
 @test "a broker that demands the configure permission for a passive declare" {
 	need_control ctl vhosts
 	add_guest rmq-test-least_privilege

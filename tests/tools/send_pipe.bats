@@ -1,7 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # Senders leave a pipe unread until they can send, and account for what they have read.
-# bats file_tags=anybroker
 
 # Variables are assigned in broker.bash and by spawn, or expanded by an inner shell.
 # shellcheck disable=SC2154,SC2016

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: MIT
 # --report and the last lines of a sender account for every record, however the run ends.
 # shellcheck disable=SC2154,SC2016 # spawn assigns variables, and inner shells expand others
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

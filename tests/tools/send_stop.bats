@@ -1,7 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # What becomes of the records that a sender has read beyond its window.
-# bats file_tags=anybroker
 
 # shellcheck disable=SC2154,SC2119 # assigned in follow.bash and by spawn; the arguments are optional
 

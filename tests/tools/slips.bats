@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: MIT
 # Command lines that are probably mistakes: each rule's table also has correct commands, which must stay silent.
 # shellcheck disable=SC2154 # variables of run
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

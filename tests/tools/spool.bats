@@ -1,7 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # --spool of the senders, and spool: what no broker takes now is kept on the disk, and sent later.
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -1,7 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # A flush sends every message, oldest first, whatever its age and although senders add files while it lists them.
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -20,6 +20,14 @@ make_root() {
 	ln -s busybox root/bin/grep
 }
 
+# The package would replace the system's own busybox, so it is only unpacked, unless it is installed already.
+get_busybox() {
+	dpkg-query -L busybox-static 2>/dev/null | grep -m 1 '/bin/busybox$' | xargs -I {} cp {} .
+	[ ! -e busybox ] || return 0
+	apt-get -q download busybox-static && dpkg-deb -x busybox-static_*.deb unpacked &&
+		find unpacked -type f -path '*/bin/busybox' -exec cp {} . \;
+}
+
 # Prints why the tests cannot run here, if so. A build that breaks is a failure.
 prepare() {
 	local file status=0
@@ -31,9 +39,7 @@ prepare() {
 	69 | 77) echo "the static rmq needs Debian's or Ubuntu's archive: $(grep -m 1 '^E:' log || tail -n 1 log)"; return ;;
 	*) return "$status" ;;
 	esac
-	apt-get -q download busybox-static >&2 || { echo 'busybox-static cannot be downloaded'; return; }
-	dpkg-deb -x busybox-static_*.deb unpacked
-	find unpacked -type f -path '*/bin/busybox' -exec cp {} . \;
+	get_busybox >&2 || { echo 'busybox-static cannot be downloaded'; return; }
 	make_root
 	in_root true || echo 'no change of the root directory'
 }

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: MIT
 # Every promised sync happens, before the rename, acknowledgement or exit that relies on it, and its failure counts.
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

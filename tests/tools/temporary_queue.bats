@@ -27,7 +27,7 @@ start_listener() { # OPTION...
 # Prints the arguments of the temporary queues.
 arguments() { "$broker" ctl list_queues -p "$VHOST" name arguments | grep '^amq[.]gen'; }
 
-# bats test_tags=newbroker
+# bats test_tags=oldbroker
 @test "under a policy that rejects, a stalled read-only listener causes no nack and no dead letter" {
 	need_control ctl vhosts
 	exchange declare "$x.dead" fanout
@@ -55,7 +55,7 @@ arguments() { "$broker" ctl list_queues -p "$VHOST" name arguments | grep '^amq[
 	arguments | grep reject-publish | grep mine
 }
 
-# bats test_tags=newbroker
+# bats test_tags=oldbroker
 @test "a read-only listener needs no more permissions than any other" {
 	local name
 	need_control ctl vhosts
@@ -75,7 +75,7 @@ arguments() { "$broker" ctl list_queues -p "$VHOST" name arguments | grep '^amq[
 	[[ $output == *'cannot declare queue'*ACCESS_REFUSED* ]]
 }
 
-# bats test_tags=newbroker
+# bats test_tags=oldbroker
 @test "a read-only listener gives up its own dead-letter exchange after any refusal, but not the user's" {
 	local row
 	for row in 404:67 406:78 530:77; do # the broker's reply code, and the exit status for it
@@ -92,7 +92,7 @@ arguments() { "$broker" ctl list_queues -p "$VHOST" name arguments | grep '^amq[
 	done
 }
 
-# bats test_tags=newbroker
+# bats test_tags=oldbroker
 @test "a refused deletion of the temporary queue changes no status" {
 	need_control ctl vhosts
 	add_guest "$user" '.*' '.*' '.*'
@@ -104,7 +104,7 @@ arguments() { "$broker" ctl list_queues -p "$VHOST" name arguments | grep '^amq[
 	await 10 eval '! arguments'
 }
 
-# bats test_tags=newbroker,timing
+# bats test_tags=timing
 @test "a listener does not wait long for the deletion of its temporary queue" {
 	can_delay || skip 'older brokers may need no deletion'
 	spawn_proxy --stall 50.40:30
@@ -126,7 +126,7 @@ stop_in_setup() { # METHOD:SECS STATUS COMMAND...
 	strictly expect_status "$2" listener 4
 }
 
-# bats test_tags=newbroker,timing
+# bats test_tags=timing
 @test "a listener that ends before it is ready still deletes its temporary queue" {
 	can_delay || skip 'older brokers may need no deletion'
 	stop_in_setup 50.10:0.5 0 receive -e "$x"
@@ -139,12 +139,12 @@ stop_in_setup() { # METHOD:SECS STATUS COMMAND...
 	await_log deleted trace
 }
 
-# bats test_tags=newbroker,timing
+# bats test_tags=timing,oldbroker
 @test "a listener that never gets ready does not wait long at its end" {
 	stop_in_setup 50.20:30 0 worker -e "$x" cat
 }
 
-# bats test_tags=newbroker,timing
+# bats test_tags=timing
 @test "a worker in a fleet waits only once for its two temporary queues" {
 	local began
 	can_delay || skip 'older brokers may need no deletion'
@@ -157,7 +157,7 @@ stop_in_setup() { # METHOD:SECS STATUS COMMAND...
 	[ $(($(now_ms) - began)) -lt 3900 ]
 }
 
-# bats test_tags=newbroker
+# bats test_tags=oldbroker
 @test "a named queue is not deleted, even with --exclusive" {
 	fill "$q" 2
 	[ "$(receive -q "$q" -x --declare=passive -c 1)" = 1 ]

@@ -1,7 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # Certificates and keys that are not PEM: the error names the format, and its command converts the file.
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -58,7 +58,7 @@ loses_nothing() { # OPTIONS COMMAND
 	run ! is_final worker 126
 }
 
-# bats test_tags=newbroker
+# bats test_tags=oldbroker
 @test "restarts lose no job to a resident handler that dies later, whose status is final where requeues count" {
 	printf '#!/bin/sh\nsleep 1.5\nexit 1\n' | install /dev/stdin handler
 	loses_nothing --resident ./handler
@@ -81,7 +81,7 @@ loses_nothing() { # OPTIONS COMMAND
 	is_final worker 77
 }
 
-# bats test_tags=newbroker
+# bats test_tags=oldbroker
 @test "a collector's restarts lose no message while its file cannot grow" {
 	fill "$queue" 5 --queue-type quorum --delivery-limit 3
 	mkdir -p "log/rmq-collect/$queue"

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: MIT
 # What is said of wrong options and operands: one line that names what was expected, and 64. No broker is asked.
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

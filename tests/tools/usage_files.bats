@@ -1,7 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # A consumer that exits with status 64 has created and changed no file.
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -46,6 +46,7 @@ teardown() { end_spawned; }
 	[ "$(get_pika other)" = x ]
 }
 
+# bats test_tags=oldbroker
 @test "a queue that is not durable: 78, and what to do; --declare=passive takes it" {
 	drop passing
 	declare_queue passing '{}' '{"durable": false}' 2>/dev/null || skip "this broker refuses transient queues"

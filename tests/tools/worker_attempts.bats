@@ -71,7 +71,7 @@ teardown() {
 	[ "$(depth "$queue")" = 0 ]
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,oldbroker
 @test "queues that a worker has declared do not silence the warning about a delivery limit" {
 	! can_delay || skip "this broker does not count the worker's requeues"
 	queue declare "$queue" --queue-type quorum

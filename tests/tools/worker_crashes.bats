@@ -60,7 +60,7 @@ supervise() { # OPTION...
 		"[\"delivery_limit\", \"$why\"]" ]
 }
 
-# bats test_tags=slow,newbroker
+# bats test_tags=slow,oldbroker
 @test "without --delivery-limit, it goes there at the 21st delivery" {
 	limited 20
 	put bad a b
@@ -68,7 +68,7 @@ supervise() { # OPTION...
 	[ "$(finished), $(wc -l <killed), $(contents "$queue.dead")" = 'a b, 20, bad' ]
 }
 
-# bats test_tags=timing,newbroker
+# bats test_tags=timing,oldbroker
 @test "good jobs that were running beside it at each crash are not blamed" {
 	limited 4
 	put slow1 bad slow2 slow3
@@ -76,7 +76,7 @@ supervise() { # OPTION...
 	[ "$(finished), $(contents "$queue.dead")" = 'slow1 slow2 slow3, bad' ]
 }
 
-# bats test_tags=newbroker
+# bats test_tags=oldbroker
 @test "good messages of its batch are not blamed" {
 	limited 4
 	put a bad b c
@@ -84,7 +84,7 @@ supervise() { # OPTION...
 	[ "$(finished), $(contents "$queue.dead")" = 'a b c, bad' ]
 }
 
-# bats test_tags=newbroker
+# bats test_tags=oldbroker
 @test "a second such job does not kill the worker before the first one is saved" {
 	limited 4
 	put bad a
@@ -101,7 +101,7 @@ supervise() { # OPTION...
 	[ "$(finished), $(receive -q "$queue.dead" --until-empty | xargs)" = ', bad a b' ]
 }
 
-# bats test_tags=newbroker
+# bats test_tags=oldbroker
 @test "a queue with a dead-letter exchange is left to dead-letter it, but not the jobs behind it" {
 	queue declare "$queue.own"
 	limited 3 --dead-letter-exchange '' --dead-letter-routing-key "$queue.own"
@@ -111,7 +111,7 @@ supervise() { # OPTION...
 	[ "$(finished), $(wc -l <killed), $(depth "$queue.dead")" = 'a b, 4, 0' ]
 }
 
-# bats test_tags=newbroker
+# bats test_tags=oldbroker
 @test "jobs that are requeued until their queue dead-letters them get no further runs" {
 	worker --setup -q "$queue" --attempts 3 --delays 10ms
 	peer version | grep -q '^3' && skip 'this broker has no default limit'
@@ -151,7 +151,7 @@ supervise() { # OPTION...
 	[ "$(wc -l <killed), $(contents "$queue.dead")" = '3, bad' ]
 }
 
-# bats test_tags=newbroker
+# bats test_tags=oldbroker
 @test "a worker that may not publish runs the jobs at their last delivery" {
 	limited 3
 	put a b c
@@ -178,7 +178,7 @@ supervise() { # OPTION...
 	stop_worker
 }
 
-# bats test_tags=newbroker
+# bats test_tags=oldbroker
 @test "the jobs of the worker's other queue are not blamed" {
 	limited 4
 	queue declare "$queue.other" --queue-type quorum --delivery-limit 4

@@ -23,6 +23,7 @@ teardown() {
 	[ "$(depth "$queue") $(depth "$queue.d")" = "0 0" ]
 }
 
+# bats test_tags=oldbroker
 @test "where the default queue type is stream, the worker exits with 78 and names the remedy" {
 	need_control ctl
 	[[ $(peer version) != 3.10.* ]] || skip "this broker has no default queue type"

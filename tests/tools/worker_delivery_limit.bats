@@ -35,14 +35,14 @@ requeued jobs from its delivery limit$counts, and they can return for ever; let 
 --delivery-limit=-1 to let the broker dead-letter or drop them" w.err)" = 1 ]
 }
 
-# bats test_tags=newbroker
+# bats test_tags=oldbroker
 @test "reject-requeue loses no job to a delivery limit without a dead-letter exchange, and warns once" {
 	declare_limited
 	outlives_limit 4
 	warned_of_route
 }
 
-# bats test_tags=newbroker
+# bats test_tags=oldbroker
 @test "nack-requeue, which brokers before 4.3 count, loses no job to a delivery limit" {
 	declare_limited
 	outlives_limit 6
@@ -70,6 +70,7 @@ requeued jobs from its delivery limit$counts, and they can return for ever; let 
 	await_depth 10 1 "$queue"
 }
 
+# bats test_tags=oldbroker
 @test "a stop that has to requeue a failed job warns of the limit, despite the retry queues" {
 	! can_delay || skip "this broker does not count the worker's requeues"
 	need_control ctl
@@ -82,7 +83,7 @@ failed job; state the limit with --delivery-limit"* ]]
 	[[ $output == *'counts each requeue, and drops messages'* ]]
 }
 
-# bats test_tags=newbroker
+# bats test_tags=oldbroker
 @test "only a route to QUEUE.dead counts as known" {
 	declare_limited --dead-letter-exchange amq.direct
 	outlives_limit 4
@@ -96,6 +97,7 @@ failed job; state the limit with --delivery-limit"* ]]
 	await_depth 30 1 "$queue.own"
 }
 
+# bats test_tags=oldbroker
 @test "the action stop warns of an unknown dead-letter route, and --delivery-limit=-1 is its remedy" {
 	! can_delay || skip "this broker does not count the worker's requeues"
 	queue declare "$queue.own"
@@ -107,7 +109,7 @@ failed job; state the limit with --delivery-limit"* ]]
 	await_depth 30 1 "$queue.own"
 }
 
-# bats test_tags=newbroker
+# bats test_tags=oldbroker
 @test "a user without the configure permission loses no job to the limit" {
 	need_control ctl
 	declare_limited
@@ -164,7 +166,6 @@ limit does not count these requeues; ${1}let --exit-map retry it, or give --deli
 dead-letter or drop it" ]]
 }
 
-# bats test_tags=newbroker
 @test "reject-requeue warns once past a limit that does not count it, and the job can still succeed" {
 	declare_plain
 	succeeds_at 22
@@ -176,7 +177,6 @@ dead-letter or drop it" ]]
 	done
 }
 
-# bats test_tags=newbroker
 @test "both remedies end a job that reject-requeue repeats past the limit" {
 	declare_plain
 	run -1 worker -q "$queue" --exit-map 1=reject-requeue -c 25 -W 60 false
@@ -190,7 +190,6 @@ dead-letter or drop it" ]]
 	[ "$(depth "$queue.dead")" = 1 ]
 }
 
-# bats test_tags=newbroker
 @test "reject-requeue warns past the limit also where retry queues exist, if the worker stays below that limit" {
 	can_delay || skip "this broker counts every requeue"
 	worker --setup -q "$queue"
@@ -202,7 +201,6 @@ dead-letter or drop it" ]]
 	warned_past_limit ''
 }
 
-# bats test_tags=newbroker
 @test "reject-requeue past the limit names the missing retry queues, if --attempts could not declare them" {
 	declare_plain
 	succeeds_at 30 --exit-map strict --exit-map 1=reject-requeue --attempts 2 --declare=passive
@@ -210,7 +208,6 @@ dead-letter or drop it" ]]
 	run -1 grep 'give --attempts' w.err
 }
 
-# bats test_tags=newbroker
 @test "no warning past the limit for nack-requeue, or for reject-requeue on a classic queue" {
 	declare_plain
 	succeeds_at 30 --exit-map 1=nack-requeue

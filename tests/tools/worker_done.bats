@@ -59,13 +59,13 @@ progress_stays_within() { # JOBS
 # bats test_tags=slow
 @test "--until-done waits for classic retry queues" { finishes_retries classic; }
 
-# bats test_tags=slow,newbroker
+# bats test_tags=slow
 @test "--until-done waits for a queue that delays by itself" {
 	can_delay || skip "this broker does not delay what is rejected"
 	finishes_retries native
 }
 
-# bats test_tags=slow,newbroker
+# bats test_tags=slow,oldbroker
 @test "three workers leave no job behind" {
 	for type in quorum classic native; do
 		[ $type != native ] || can_delay || continue
@@ -245,7 +245,7 @@ worker: stopped before all jobs were done" ]
 	never_returned ttl
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,oldbroker
 @test "a failed job that passes the delivery limit is status 1" {
 	! can_delay || skip "this broker does not count the worker's requeues"
 	queue declare "$queue.limit" --queue-type quorum --delivery-limit 1
@@ -254,7 +254,7 @@ worker: stopped before all jobs were done" ]
 	never_returned limit
 }
 
-# bats test_tags=slow,newbroker
+# bats test_tags=slow
 @test "--until-done waits for requeues that the queue delays" {
 	can_delay || skip "this broker does not delay what is requeued"
 	queue declare "$queue" --queue-type quorum --arg x-delayed-retry-type=all --arg x-delayed-retry-min:int=8000
@@ -268,7 +268,7 @@ worker: stopped before all jobs were done" ]
 	grep -q "^worker: [0-9]* requeued jobs\? did not return to queue '$queue' yet; waiting up to 200 s" w.err
 }
 
-# bats test_tags=slow,newbroker
+# bats test_tags=slow
 @test "--until-done waits for the delayed requeues of a connection that the broker has closed" {
 	can_delay || skip "this broker does not delay what is requeued"
 	need_control ctl vhosts
@@ -398,7 +398,7 @@ worker: stopped before all jobs were done" ]
 	[ "$(sort log)" = $'flaky1\nflaky2' ]
 }
 
-# bats test_tags=slow,newbroker
+# bats test_tags=slow
 @test "a long wait for delayed jobs that cannot be counted is announced" {
 	can_delay || skip "this broker does not delay what is rejected"
 	set_up native 1m

@@ -176,7 +176,7 @@ delete_unused() { await_consumers 60 0 "$1" && drop "$1"; } # QUEUE
 	[ "$(<log)" = $'order.new quorum\norder.new classic' ]
 }
 
-# bats test_tags=newbroker
+# bats test_tags=oldbroker
 @test "a lasting queue on a transient exchange gets a warning where a restart can unbind it" {
 	peer exchange "$name" fanout
 	run -0 worker --setup -e "$name" -q "$name"

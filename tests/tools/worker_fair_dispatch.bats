@@ -177,7 +177,7 @@ hold_redelivered() {
 	await_depth 60 0 "$queue"
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,oldbroker
 @test "redelivered jobs behind a long one reach an idle worker, without another requeue" {
 	declare_limited 1
 	hold_redelivered
@@ -186,7 +186,7 @@ hold_redelivered() {
 	[ "$(cat busy.err idle.err)" = '' ]
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,oldbroker
 @test "a stop does not requeue redelivered jobs that the worker has prefetched" {
 	declare_limited 1
 	hold_redelivered
@@ -199,7 +199,7 @@ hold_redelivered() {
 	[ ! -s busy.err ]
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,oldbroker
 @test "a worker that may not copy redelivered jobs keeps them" {
 	need_log
 	declare_limited 1
@@ -213,7 +213,7 @@ hold_redelivered() {
 	[ ! -s busy.err ]
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,oldbroker
 @test "a worker that may not copy redelivered jobs requeues them at a stop, and warns" {
 	need_control ctl vhosts
 	declare_limited 3
@@ -227,7 +227,7 @@ hold_redelivered() {
 }
 
 # The limit grows with the round trip from 10 ms on, and a broker that other tests saturate is that slow.
-# bats test_tags=harm
+# bats test_tags=harm,oldbroker
 @test "little of a backlog that is all redelivered waits behind a long job" {
 	declare_limited 1
 	put quick{1..400} long late{1..600}
@@ -240,7 +240,7 @@ hold_redelivered() {
 	await 60 have_started 600 late
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,oldbroker
 @test "under a stated limit of 1, nothing is requeued for fairness" {
 	declare_limited 1
 	occupy_worker 1 --resident --delivery-limit 1

@@ -42,6 +42,7 @@ fill_target() {
 	[ "$(bodies)" = a ]
 }
 
+# bats test_tags=oldbroker
 @test "a target that is not durable is refused, unless --declare=passive accepts it" {
 	declare_queue "$next" '{}' '{"durable": false}' || skip "this broker has no transient queues"
 	put a

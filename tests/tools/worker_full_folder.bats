@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: MIT
 # Jobs whose output does not fit into the temporary folder.
 # shellcheck disable=SC2016,SC2030,SC2031 # words for another shell; each case has its own variables
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

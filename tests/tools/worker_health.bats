@@ -321,7 +321,7 @@ keeps_queue() { # OPTION...
 	run -1 grep 'count":[1-9]' ./*.out
 }
 
-# bats test_tags=harm,newbroker
+# bats test_tags=harm,oldbroker
 @test "a consumer timeout during an outage is not blamed on the job" {
 	need_control ctl
 	be_impatient 7000 200 # well above the 2 s between checks, so that no timeout meets a running job
@@ -344,7 +344,7 @@ outlasts_timeouts() {
 	be_patient
 }
 
-# bats test_tags=harm
+# bats test_tags=harm,oldbroker
 @test "consumer timeouts use up no delivery limit of what a paused worker holds" {
 	limits_classic || skip "RabbitMQ 4.3 can lose the timer of a consumer timeout on an idle queue"
 	need_control ctl
@@ -358,7 +358,7 @@ outlasts_timeouts() {
 	await_log ^b runs
 }
 
-# bats test_tags=harm
+# bats test_tags=harm,oldbroker
 @test "consumer timeouts use up no delivery limit of what an unhealthy worker holds" {
 	limits_classic || skip "RabbitMQ 4.3 can lose the timer of a consumer timeout on an idle queue"
 	need_control ctl

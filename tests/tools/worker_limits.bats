@@ -200,7 +200,7 @@ fail_at_time_limit() { # DELAY-FACTOR OPTION...
 	done
 }
 
-# bats test_tags=harm
+# bats test_tags=harm,oldbroker
 @test "a stop warns of the duplicate that a blocked replacement can leave" {
 	need_control ctl
 	limits_classic || skip "this broker does not count basic.nack"

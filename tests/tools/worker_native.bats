@@ -27,6 +27,7 @@ set_up() {
 # What is in the dead queue, as an object a line.
 dead() { peer get-json "$queue.dead" 1; }
 
+# bats test_tags=oldbroker
 @test "a broker that cannot do it: 78, and nothing is declared or taken" {
 	need_control ctl
 	can_delay && skip "this broker can"
@@ -47,7 +48,6 @@ dead() { peer get-json "$queue.dead" 1; }
 	[[ $output == "worker: --retry-type=stream: must be quorum, classic or native"* ]]
 }
 
-# bats test_tags=newbroker
 @test "attempts are counted by the queue, which keeps its only copy, and the last one goes to the dead" {
 	set_up
 	run -1 peer depth "$queue.retry.200ms"
@@ -65,7 +65,6 @@ bad 3" ]
 	[ "$(depth "$queue")" -eq 0 ]
 }
 
-# bats test_tags=newbroker
 @test "a bad message does not stop the others, and is not lost when workers are killed over it" {
 	set_up
 	send -q "$queue" bad

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 # How worker --retry-type=native counts attempts.
 # shellcheck disable=SC2030,SC2031 # each case has its own variables
-# bats file_tags=slow,newbroker
+# bats file_tags=slow
 
 bats_require_minimum_version 1.5.0
 load ../broker

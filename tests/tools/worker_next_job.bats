@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: MIT
 # What a message's next job in the same worker keeps of the previous one, and what it does not.
 # shellcheck disable=SC2154,SC2016 # variables of worker.bash and spawn; code for other shells
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

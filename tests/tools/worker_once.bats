@@ -3,7 +3,6 @@
 # worker --once: what is done is written down, and not run again.
 # Assigned by run and spawn, and code for other shells:
 # shellcheck disable=SC2154,SC2016
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

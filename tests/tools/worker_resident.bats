@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: MIT
 # worker --resident. resident_handler.py does what each body says.
 # shellcheck disable=SC2016 # the handlers' own shells
-# bats file_tags=anybroker
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -29,6 +29,7 @@ runs_in_order() { # JOBS OPTION...
 	runs_in_order 100 --until-empty
 }
 
+# bats test_tags=oldbroker
 @test "a quorum queue without a delivery limit" {
 	[[ $(peer version) != 3.* ]] || skip "this broker takes no delivery limit of -1"
 	queue declare --queue-type quorum --delivery-limit -1 "$q"

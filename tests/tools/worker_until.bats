@@ -43,7 +43,6 @@ stayed_quiet() { [ $(($(now_ms) - $(tail -n 1 log))) -ge 900 ]; }
 	await_depth 10 3 "$queue.dead"
 }
 
-# bats test_tags=newbroker
 @test "earlier dead letters and the worker's own do not account for a missing job" {
 	can_delay || skip "this broker does not delay what is rejected"
 	worker --setup -q "$queue" --arg x-delayed-retry-type=all --arg x-delayed-retry-min=4000
@@ -76,7 +75,6 @@ leaves_retry() { # TYPE NOTICE
 	leaves_retry classic "'$queue' still has jobs to retry|'$queue.delay.1h' still has 1 job to retry"
 }
 
-# bats test_tags=newbroker
 @test "--until-empty tells a script that it leaves a job to a native retry" {
 	can_delay || skip "this broker does not delay what is rejected"
 	leaves_retry native "'$queue' still has jobs to retry"

@@ -14,7 +14,7 @@ function(add_unit_test name)
   target_link_libraries(${name} PRIVATE flags peer tls engines rmq PkgConfig::CMOCKA
     ${RABBITMQ} ${JANSSON} ${OPENSSL} ${BSD})
   add_test(NAME ${name} COMMAND ${name})
-  set_tests_properties(${name} PROPERTIES LABELS "unit;core" TIMEOUT 600)
+  set_tests_properties(${name} PROPERTIES LABELS "unit;core;brokerless" TIMEOUT 600)
 endfunction()
 
 file(GLOB_RECURSE unit_tests CONFIGURE_DEPENDS test_*.c)

@@ -1,9 +1,9 @@
 #!/bin/sh
 # SPDX-License-Identifier: MIT
-# See newbroker.py.
+# See oldbroker.py.
 #
-# usage: newbroker.sh [FILE...]
+# usage: oldbroker.sh [FILE...]
 
 [ -x /usr/bin/python3 ] || exit 77
 [ $# -gt 0 ] || set -- tests/*/*.bats
-exec /usr/bin/python3 "$(dirname "$0")/newbroker.py" "$@"
+exec /usr/bin/python3 "$(dirname "$0")/oldbroker.py" "$@"
