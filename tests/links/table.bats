@@ -9,5 +9,6 @@ setup_file() { new_vhost; }
 
 # bats test_tags=slow,harm
 @test "every program does as the table says on narrow and unsteady links" {
+	[ "$("$broker" backend)" != docker ] || skip "the buffers of a container's forwarded port hide a narrow link"
 	"$tests/links/play.py" 3>&-
 }
