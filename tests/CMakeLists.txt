@@ -155,19 +155,19 @@ set_property(TEST ${oldbroker_tests} APPEND PROPERTY LABELS oldbroker)
 set_tests_properties(tools_guarantees.core tools_interop.core PROPERTIES COST 50000) # the longest of their tier
 # Each has a hundred cells with time limits, which the broker misses beside the starts of other brokers. They run first,
 # so that no other test has to end before them.
-set_tests_properties(links_table.slow.harm tools_worker_contract.slow
+set_tests_properties(links_table.slow.harm.weekly tools_worker_contract.slow.weekly
   PROPERTIES RUN_SERIAL ON COST 400000)
 set_tests_properties(conservation_compare.slow.weekly conservation_conservation.slow PROPERTIES COST 150000)
 # These take minutes, although their files are small.
-set_tests_properties(compat_compat.slow endings_table.slow faults_memory.slow tools_static.slow lint_scripts
+set_tests_properties(compat_compat.slow endings_table.slow faults_memory.slow tools_static.slow.weekly lint_scripts
   PROPERTIES COST 140000)
-set_tests_properties(healthy_days.slow tools_scan.slow tools_worker_stall.slow topologies_topologies.slow
-  conservation_progress.slow tools_memory_peaks.slow tools_worker_progress.slow faults_no_confirm.slow
+set_tests_properties(healthy_days.slow tools_scan.slow tools_worker_stall.slow topologies_topologies.slow.weekly
+  conservation_progress.slow tools_memory_peaks.slow.weekly tools_worker_progress.slow faults_no_confirm.slow
   PROPERTIES COST 110000)
 # These are the longest on RabbitMQ 4.3, and are skipped before it.
 set_tests_properties(faults_exhausted faults_exhausted_held PROPERTIES COST 250000)
 set_tests_properties(hostile_hostile.slow PROPERTIES PROCESSORS 5) # it plays many scenes at once
-set_tests_properties(sweep_calls.slow PROPERTIES COST 110000 PROCESSORS 2) # it plays several cells at once
+set_tests_properties(sweep_calls.slow.weekly PROPERTIES COST 110000 PROCESSORS 2) # it plays several cells at once
 set_tests_properties(sweep_calls.soak PROPERTIES COST 200000 PROCESSORS 5 TIMEOUT 7200)
 
 add_test(NAME soak_fuzz COMMAND ${PROJECT_SOURCE_DIR}/scripts/fuzz 600)

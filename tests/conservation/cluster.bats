@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 # Generated workloads on a cluster whose nodes fail. RMQ_SOAK=1 searches for fifteen minutes with a random seed;
 # RMQ_CLUSTER holds further options for run_cluster.py, such as "--seed 7 --faults pause down".
-# bats file_tags=slow
+# bats file_tags=slow,weekly
 
 bats_require_minimum_version 1.5.0
 load ../broker

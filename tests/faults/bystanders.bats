@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: MIT
 # Commands that only listen or look cause no nack, loss or duplicate for another application, however they end.
-# bats file_tags=slow
+# bats file_tags=slow,weekly
 # shellcheck disable=SC2154 # variables of broker.bash and spawn
 
 bats_require_minimum_version 1.5.0

@@ -99,7 +99,7 @@ on_node() { # N PROGRAM ARG...
 	[ "$(sort -u finished | wc -l)" -ge $((80 - BASH_REMATCH[1])) ]
 }
 
-# bats test_tags=oldbroker
+# bats test_tags=weekly,oldbroker
 @test "move warns of the duplicates from a mirrored queue's fail-over" {
 	"$cluster" ctl 1 set_policy mirror '^mirrored$' '{"ha-mode": "all"}' ||
 		skip "this broker has no mirrored queues"

@@ -7,7 +7,7 @@ load ../broker
 
 setup_file() { new_vhost; }
 
-# bats test_tags=slow,harm
+# bats test_tags=slow,harm,weekly
 @test "every program does as the table says on narrow and unsteady links" {
 	[ "$("$broker" backend)" != docker ] || skip "the buffers of a container's forwarded port hide a narrow link"
 	"$tests/links/play.py" 3>&-

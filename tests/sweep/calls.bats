@@ -75,7 +75,7 @@ show_counts() { printf '# %s\n' "${lines[@]}" >&3; }
 	"$tests/sweep/self_test.py"
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,weekly
 @test "no error or signal at a stored file loses a message" {
 	play --quick
 	show_counts

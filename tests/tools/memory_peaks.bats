@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 # The peak memory of the release build under a limit of 64 MiB, when a peer stalls halfway through 160 MB.
 # Linux does not enforce ulimit -m, so the cases can see how much is used.
-# bats file_tags=slow
+# bats file_tags=slow,weekly
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # The static rmq in a root that has nothing else but a static shell (busybox) and /dev/null.
-# bats file_tags=slow
+# bats file_tags=slow,weekly
 
 bats_require_minimum_version 1.5.0
 load ../broker

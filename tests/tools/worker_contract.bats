@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # The contract of --attempts, however a worker is run and restarted.  The table is in worker_contract.py.
-# bats file_tags=slow,oldbroker
+# bats file_tags=slow,oldbroker,weekly
 
 load ../broker
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 # What queue info and exchange route predict for generated topologies really happens. RMQ_SOAK=1 checks 500 of them;
 # RMQ_TOPOLOGIES holds further options for run.py and routing.py, such as "--seed 7 --count 1".
-# bats file_tags=slow
+# bats file_tags=slow,weekly
 
 bats_require_minimum_version 1.5.0
 load ../broker

@@ -26,7 +26,7 @@ endforeach()
 # These try a sample of their inputs, unless they are given --whole: see sample.h.
 foreach(name test_disposition test_mutation)
   add_test(NAME ${name}.slow COMMAND ${name} --whole)
-  set_tests_properties(${name}.slow PROPERTIES LABELS "unit;slow" TIMEOUT 2400 COST 110000)
+  set_tests_properties(${name}.slow PROPERTIES LABELS "unit;slow;weekly" TIMEOUT 2400 COST 110000)
 endforeach()
 # These take longest, so they start early instead of running alone at the end.
 set_tests_properties(test_breaker test_envelope test_random test_recovery test_tls PROPERTIES COST 10000)
