@@ -285,6 +285,7 @@ on_terminal() { # WORDS
 # The same beside the test: see spawn. What they wrote is in NAME.out; the terminal goes when the test ends.
 spawn_terminal() { # NAME WORDS
 	spawn "$1" /usr/bin/python3 -S "$tests/helpers/terminal.py" "$2"
+	spawned_errors+=("$BATS_TEST_TMPDIR/$1.out")
 }
 
 # Types the line at the prompt of an interactive shell.

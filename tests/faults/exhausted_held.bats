@@ -54,6 +54,7 @@ load exhausted
 
 # A judge or a rate holds up each run, so that it has not examined its last delivery when the connection ends.
 @test "a run that is suspended until its heartbeats run out also saves the dead letters that it has not examined" {
+	need_steady_broker
 	add_dead_letters "$q.peek" 1 3
 	add_dead_letters "$q.taker" 1 3
 	spawn peek receive --heartbeat 2 --peek --judge "$(slow_judge)" -q "$q.peek"
@@ -71,6 +72,7 @@ load exhausted
 }
 
 @test "on a terminal, a peek names its backup again at its end, after a pager has left the screen" {
+	need_steady_broker
 	width=70000 add_dead_letters "$q" 1 3
 	spawn_terminal peek "receive --heartbeat 2 --peek --judge $(slow_judge) -q $q | sh -c 'until [ -e go ]; do sleep 0.05; done; echo pager-ends'"
 	await_depth 60 0 "$q"

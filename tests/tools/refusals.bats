@@ -371,14 +371,14 @@ check_table() {
 		like bound direct key --arg x-note=1 && send -e $x -r key 1 :: A: 1
 
 		given exchange declare $x.rest fanout && queue bind B $x.rest && exchange declare --alternate-exchange $x.rest $x topic
-		slip 78 receive -e $x -W 1 :: its alternate exchange would get none; name the routing keys, or insist with -r '#' :: -
-		slip 78 receive_logs_topic -e $x -W 1 :: cannot take every message of exchange :: -
-		slip 78 worker -e $x -W 1 cat :: cannot take every message of exchange :: -
+		slip 78 receive -e $x -W 60 :: its alternate exchange would get none; name the routing keys, or insist with -r '#' :: -
+		slip 78 receive_logs_topic -e $x -W 60 :: cannot take every message of exchange :: -
+		slip 78 worker -e $x -W 60 cat :: cannot take every message of exchange :: -
 		slip 0 listen receive -e $x -r '#' :: warning: exchange :: -
 		slip 0 listen receive -e $x -r a.b :: has an alternate exchange :: -
 
 		given exchange declare --alternate-exchange amq.fanout $x headers
-		slip 78 receive -e $x -W 1 :: use receive-logs with operands such as NAME=VALUE, or insist there with --match=all :: -
+		slip 78 receive -e $x -W 60 :: use receive-logs with operands such as NAME=VALUE, or insist there with --match=all :: -
 		slip 78 receive-logs -e $x -q A --until-empty :: cannot take every message of exchange :: -
 		slip 0 listen receive-logs -e $x --match=all :: has an alternate exchange :: -
 
