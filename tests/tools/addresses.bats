@@ -135,6 +135,16 @@ list_dual_stack() {
 	[[ $output == *"cannot connect to localhost:$port: "*" $hint, or the port needs amqps://)" ]]
 }
 
+# bats test_tags=timing
+@test "an attempt that the time limit cuts short does not hide why the one before it failed" {
+	spawn_decoy 127.0.0.1 0 close,hang
+	run -69 send -u "amqps://127.0.0.1:$port" --tls-ca "$tls/ca.pem" -W 2 x
+	[[ $output == *'timed out'*"; before that: cannot connect to 127.0.0.1:$port: the server closed the connection"* ]]
+	[[ $output != *'before that'*'before that'* ]]
+	run -69 send -u "amqps://127.0.0.1:$port" --tls-ca "$tls/ca.pem" -W 1 x
+	[[ $output == *'timed out'* && $output != *'before that'* ]]
+}
+
 # bats test_tags=slow
 @test "repeated closes of an idle connection name --heartbeat, once" {
 	declare_queue "$q"
