@@ -67,6 +67,17 @@ fill_target() {
 }
 
 # bats test_tags=core
+@test "a job is not acknowledged while only its first line is confirmed" {
+	declare_queue "$next" '{"x-max-length": 1, "x-overflow": "reject-publish"}'
+	work-publish -q "$queue" $'a\nb'
+	spawn w worker -q "$queue" --forward-lines "$next" --grace 0.5 cat
+	await_depth 10 1 "$next"
+	kill -TERM "$w_pid"
+	expect_status 75 w
+	await_depth 10 1 "$queue"
+}
+
+# bats test_tags=core
 @test "every line reaches a target that is full again and again, once" {
 	fill_target
 	put 30
