@@ -27,6 +27,7 @@ address_next(struct connection *c)
 		return false;
 	}
 	c->skipped = c->error;
+	c->timed_out = false;
 	c->error = c->cause = (struct rmq_error){ 0 };
 	c->out.len = c->in_start = c->in_end = c->left_at_end = 0;
 	c->state = CONNECTION_REACHING;
@@ -47,6 +48,7 @@ address_unreachable(struct connection *c)
 		return connection_down(c, c->cause.status, 0, "%s", c->cause.text);
 	if (c->transport.address == NULL && c->skipped.status != RMQ_OK)
 		return fail_as_skipped(c);
+	c->timed_out = c->transport.timed_out;
 	rmq_fail(&c->error, c->cause.status, 0, "cannot connect to %s: %s%s%s", c->peer, c->cause.text,
 	    connection_port_hint(c), advice != NULL ? advice : "");
 	return address_next(c);

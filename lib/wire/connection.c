@@ -100,7 +100,7 @@ begin(struct connection *c, const struct rmq_uri *uri, const struct rmq_host *ho
 	c->idle_ms = 0;
 	c->frame_max = FRAME_MAX_OURS;
 	c->heartbeat = c->peer_heartbeat = 0;
-	c->guessing = false;
+	c->guessing = c->timed_out = false;
 	c->state = CONNECTION_REACHING;
 }
 

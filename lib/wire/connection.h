@@ -31,6 +31,7 @@ struct connection {
 	struct rmq_error	 error;		/* why it went down */
 	struct rmq_error	 cause;		/* the same, in the words of who noticed it */
 	struct rmq_error	 skipped;	/* why an address of this attempt that had accepted was given up */
+	bool			 timed_out;	/* `error' says only that the TCP or TLS handshake timed out */
 	int64_t			 idle_ms;	/* the silence after which the peer closed the socket, or 0 */
 	char			*in;
 	size_t			 in_start, in_end, in_size;

@@ -80,6 +80,7 @@ static int
 refused(struct transport *t, int error, struct rmq_error *e)
 {
 	rmq_fail(e, RMQ_UNAVAILABLE, 0, "%s", strerror(error));
+	t->timed_out = error == ETIMEDOUT;
 	t->state = TRANSPORT_DOWN;
 	return -1;
 }

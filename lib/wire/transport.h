@@ -30,6 +30,7 @@ struct transport {
 	int64_t			 deadline;	/* of all addresses */
 	int64_t			 address_deadline;
 	int64_t			 address_started;
+	bool			 timed_out;	/* that is why the last address failed */
 	int64_t			 round_trip;	/* ms that TCP's handshake took */
 	bool			 full;		/* the socket did not take all, and poll() has not found room since */
 	char			*staged;	/* the record of TLS that is being written */

@@ -141,8 +141,10 @@ list_dual_stack() {
 	run -69 send -u "amqps://127.0.0.1:$port" --tls-ca "$tls/ca.pem" -W 2 x
 	[[ $output == *'timed out'*"; before that: cannot connect to 127.0.0.1:$port: the server closed the connection"* ]]
 	[[ $output != *'before that'*'before that'* ]]
-	run -69 send -u "amqps://127.0.0.1:$port" --tls-ca "$tls/ca.pem" -W 1 x
-	[[ $output == *'timed out'* && $output != *'before that'* ]]
+	for hosts in "127.0.0.1:$port"{,",127.0.0.1:$port"}; do
+		run -69 send -u "amqps://$hosts" --tls-ca "$tls/ca.pem" -W 1 x
+		[[ $output == *'timed out'* && $output != *'Connection timed out'*'Connection timed out'* ]]
+	done
 }
 
 # bats test_tags=slow
