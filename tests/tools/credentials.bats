@@ -142,7 +142,7 @@ cut_connections() {
 
 @test "a command of worker or expect that outlasts its token gets a new one, in any directory" {
 	need_tokens
-	printf '#!/bin/sh\nexec %s\n' "$(token 4)" >issue
+	printf '#!/bin/sh\nexec %s\n' "$(token 16)" >issue # its last quarter must suffice to run this on a busy machine
 	cat >late <<-'END'
 		#!/bin/sh
 		until ! env -u AMQP_URL_OPTIONS queue stat "$1" >/dev/null 2>&1; do sleep 0.3; done
