@@ -36,6 +36,8 @@ send_many() {
 # Kilobytes of memory that the stuck receiver has.
 resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 
+has_at_most() { [ "$(depth "$q")" -le "$1" ]; } # READY-MESSAGES
+
 # bats test_tags=core
 @test "a message is a line" {
 	send -q "$q" one
@@ -455,9 +457,12 @@ resident() { awk '/^VmRSS/ { print $2 }' "/proc/$stuck_pid/status"; }
 	for i in {1..40}; do send_many; done
 	ASAN_OPTIONS=quarantine_size_mb=1:malloc_context_size=0 spawn_stuck -c 4000 --heartbeat 1 -p 500
 	head -c 10000000 <&7 >got
-	before=$(resident)
+	await 60 has_at_most 2700 # or the memory would lack the prefetched messages of a busy broker
 	sleep 3
+	before=$(resident)
+	holds 2000 "$q"
 	head -c 10000000 <&7 >>got
+	echo "from $before to $(resident) kB"
 	[ "$(resident)" -lt $((before + 10000)) ]
 	head -c $(($(wc -c <many) * 40 - 20000000)) <&7 >>got
 	expect_status 0 stuck
