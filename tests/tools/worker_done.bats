@@ -254,7 +254,8 @@ worker: stopped before all jobs were done" ]
 	never_returned limit
 }
 
-# bats test_tags=slow
+# The prefetch grows only if the first jobs are quick, and the later ones must end within the delay.
+# bats test_tags=slow,timing
 @test "--until-done waits for requeues that the queue delays" {
 	can_delay || skip "this broker does not delay what is requeued"
 	queue declare "$queue" --queue-type quorum --arg x-delayed-retry-type=all --arg x-delayed-retry-min:int=8000
