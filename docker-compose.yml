@@ -6,6 +6,7 @@
 # RABBITMQ_TAG chooses the image (with another version, `down -v` first: the data stays behind),
 # RABBITMQ_PORT and RABBITMQ_MGMT_PORT the ports here. docker-compose.tls.yml adds a TLS listener.
 # The images tagged "management" start the plugin that `queue list` and `exchange list` read.
+# If you change either port, set AMQP_MANAGEMENT_URL as well as AMQP_URL.
 services:
   rabbitmq:
     image: rabbitmq:${RABBITMQ_TAG:-4.3-management}

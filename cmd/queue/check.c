@@ -283,7 +283,10 @@ queue_check(char **operands)
 	order_close(&s, EX_OK);
 	for (struct verdict_queue *q = verdict.queues; q < verdict.queues + verdict.count; q++)
 		if (q->denied || (needs_api && q->values[VERDICT_READY] >= 0)) {
-			api_open_with(&s.config, s.deadline);
+			if (needs_api)
+				api_open_with(&s.config, s.deadline);
+			else
+				(void)api_open_optional(&s.config, s.deadline);
 			if (!q->denied || lookup_is_available()) {
 				statistics_preload(operands, verdict.count, s.deadline);
 				add_statistics(q);

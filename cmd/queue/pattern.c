@@ -50,8 +50,7 @@ classify(struct order_session *s, const char *operand)
 		return OPERAND_NAME;
 	if (!s->connected && !order_await(s, RMQ_READY, -1, &e))
 		return OPERAND_UNANSWERED;
-	api_open_with(&s->config, s->deadline);
-	if (http_available())
+	if (api_open_optional(&s->config, s->deadline) && http_available())
 		row = api_find("queues", operand, QUERY, PROBE_MS, &error);
 	json_decref(row);
 	if (row != NULL || (error.code == HTTP_NOT_FOUND && lookup_is_available()))	/* 404 can also mean denied */
@@ -116,10 +115,12 @@ pattern_select(struct order_session *s, char **operands, struct selection *selec
 
 		if (kind == OPERAND_UNANSWERED)
 			return false;
-		if (kind == OPERAND_GLOB)
+		if (kind == OPERAND_GLOB) {
+			api_open_with(&s->config, s->deadline);
 			expand(selection, *operands);
-		else
+		} else {
 			add(selection, *operands, NULL);
+		}
 	}
 	return true;
 }

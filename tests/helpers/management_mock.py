@@ -14,7 +14,6 @@ import collections
 import gzip
 import http.server
 import json
-import os
 import select
 import socket
 import socketserver
@@ -23,10 +22,7 @@ import sys
 import time
 import urllib.parse
 
-IDENTITY = {
-    "/api/cluster-name": {"name": os.environ.get("MOCK_CLUSTER", "mock")},
-    "/api/vhosts": [{"cluster_state": dict.fromkeys(os.environ.get("MOCK_NODES", "").split(), "running")}],
-}
+IDENTITY = {"/api/cluster-name": {"name": "mock"}}
 
 
 def page(names, number, ready=3):

@@ -34,7 +34,7 @@ fails() { # STATUS BEHAVIOUR REASON
 
 @test "the address is derived from the AMQP URL, and each host is tried" {
 	serve_default_port 15672
-	run -0 queue list -u "amqp://me:pw@$host:1/a%2Fb"
+	run -0 queue list -u "amqp://me:pw@$host:5672/a%2Fb"
 	[ "$(tail -n 1 default.out)" = "/api/queues/a%2Fb Basic bWU6cHc=" ]
 	spawn second /usr/bin/python3 "$tests/helpers/management_mock.py" "${host/.70./.71.}" 15672
 	await 5 test -s second.out

@@ -27,54 +27,57 @@ forward_beside() { # SERVER [ARG...]
 	forwarded=${AMQP_URL%@*}@$host:$(cat amqp.out)/${AMQP_URL##*/}
 }
 
-@test "a guessed API of another cluster is refused before it is used" {
+@test "beside a nonstandard AMQP port, a command that needs the API is refused and sends no login" {
 	queue declare q
-	MOCK_NODES='a@one b@two' forward_beside management_mock.py
+	forward_beside management_mock.py
+	refusal="cannot use the management API: its address is unknown beside the nonstandard AMQP port $(<amqp.out); set --management-url"
 	run -78 queue list -u "$forwarded"
-	[[ $output == "queue list: cannot use the management API at http://$host:15672: it belongs to cluster 'mock', but $host port "*"; give the right address to --management-url" ]]
+	[ "$output" = "queue list: $refusal" ]
 	run -78 exchange list -u "$forwarded"
-	run -78 queue info -u "$forwarded" q
+	run -78 exchange route -u "$forwarded" amq.topic key
 	run -78 queue stat -u "$forwarded" 'q*'
 	run -78 queue wait -u "$forwarded" --drained q
+	run -78 queue wait -u "$forwarded" --done q
 	run -78 sandbox -u "$forwarded" true
 	run -3 queue check -u "$forwarded" --max-unacked 1 q
-	[[ $output == *"it belongs to cluster 'mock'"* ]]
-	run -1 grep -E 'PUT|/api/(queues|exchanges)' api.out
+	[[ $output == *"$refusal"* ]]
+	run -1 grep /api/ api.out
+	queue list -u "$forwarded" --management-url "$AMQP_MANAGEMENT_URL" q | grep ^q
+}
+
+@test "the refusal names AMQP_MANAGEMENT_URL where that variable applies" {
+	queue declare q
+	forward_beside management_mock.py
+	AMQP_URL=$forwarded AMQP_MANAGEMENT_URL='' run -78 queue list
+	[[ $output == *'; set --management-url or AMQP_MANAGEMENT_URL' ]]
+	AMQP_URL=$forwarded queue list q | grep ^q
+}
+
+@test "beside a nonstandard AMQP port, a command that can do without the API goes on" {
+	queue declare 'literal*'
+	forward_beside management_mock.py
+	run -0 queue info -u "$forwarded" 'literal*'
+	[[ ${output//$'\n'/ } == *'nonstandard'*'--management-url'* ]]
+	run -0 queue stat -u "$forwarded" 'literal*'
+	[ "$output" = 'literal* 0 0' ]
+	queue check -u "$forwarded" --max-ready 1 'literal*'
+	queue delete -u "$forwarded" --if-empty 'literal*'
+	run -1 grep /api/ api.out
+}
+
+@test "among several hosts, the API is sought only beside the standard port" {
+	forward_beside management_mock.py
+	run -69 queue list -u "amqp://me:pw@$host:5673,${host/.72./.73.}"
+	[[ $output == *"${host/.72./.73.}:15672: nothing listens there"* ]]
+	run -1 grep /api/ api.out
+	queue list -u "amqp://me:pw@${host/.72./.73.}:5673,$host" | grep ^q
+}
+
+@test "a listing of a named API takes no counts from another cluster's AMQP port" {
+	queue declare q
+	forward_beside management_mock.py
 	run -0 on_terminal "queue list -u $forwarded --management-url http://$host:15672"
 	[[ ${lines[1]} =~ ^q\ +classic\ +3\  ]]
-}
-
-@test "a guessed API of the same cluster is used in silence" {
-	queue declare q
-	forward_beside forward.py "$AMQP_MANAGEMENT_URL"
-	run -0 queue list -u "$forwarded" q
-	[[ ${#lines[@]} == 1 && $output == q$'\t'* ]]
-}
-
-@test "a guessed API that cannot be verified is used with one warning" {
-	queue declare q
-	forward_beside forward.py "$AMQP_MANAGEMENT_URL"
-	kill "$amqp_pid"
-	await_end "$amqp_pid"
-	run -0 --separate-stderr queue list -u "$forwarded" q
-	[[ $output == q$'\t'* && ${#stderr_lines[@]} == 1 ]]
-	[[ $stderr == *"the management API at http://$host:15672 may be another broker's, because the AMQP port gave no cluster name; confirm the address with --management-url" ]]
-	run -0 --separate-stderr queue list -u "$forwarded" --management-url "http://$host:15672" q
-	[ -z "$stderr" ]
-}
-
-@test "a guessed API without a cluster name is used with one warning" {
-	MOCK_CLUSTER='' forward_beside management_mock.py
-	run -0 --separate-stderr queue list -u "$forwarded"
-	[[ $stderr == *'because the API gave no cluster name'* && ${#stderr_lines[@]} == 1 ]]
-}
-
-@test "the nodes of an unnamed cluster may announce different names" {
-	queue declare q
-	name=$(queue info -J q | sed 's/.*"cluster":"\([^"]*\)".*/\1/')
-	[[ $name == *@* ]] || skip "the cluster has a name"
-	MOCK_NODES="a@one $name" forward_beside management_mock.py
-	queue list -u "$forwarded"
 }
 
 @test "move --target-url names the broker that failed" {

@@ -12,14 +12,13 @@
 #include "loop/loop.h"
 #include "loop/status.h"
 #include "management/api.h"
-#include "management/cluster.h"
 #include "management/endpoint.h"
 #include "management/http.h"
 #include "management/reply.h"
 #include "management/text.h"
 #include "tool/tool.h"
 
-enum { NOT_FOUND_RETRIES = 20, VERIFY_MS = 3000 };
+enum { NOT_FOUND_RETRIES = 20 };
 enum { BACKOFF_MS = 500, MIN_TIMEOUT_MS = 1000, MAX_TIMEOUT_MS = 86400 * 1000 };
 enum { WRITE_TIMEOUT_MS = 60 * 1000 };	/* long, as a virtual host must start or stop on every node */
 
@@ -35,15 +34,24 @@ static struct {
 	bool		 has_answered;
 } api;
 
+bool
+api_open_optional(const struct rmq_config *config, int64_t deadline)
+{
+	api.deadline = deadline;
+	if (api.endpoints == NULL) {
+		api.config = *config;
+		api.endpoints = endpoint_list(&api.config, connect_management_url(), &api.count);
+		if (api.count > 0)
+			renewal_require();
+	}
+	return api.count > 0;
+}
+
 void
 api_open_with(const struct rmq_config *config, int64_t deadline)
 {
-	api.deadline = deadline;
-	if (api.endpoints != NULL)
-		return;
-	renewal_require();
-	api.config = *config;
-	api.endpoints = endpoint_list(&api.config, connect_management_url(), &api.count);
+	if (!api_open_optional(config, deadline))
+		tool_fail(EX_CONFIG, "cannot use the management API: %s", api_address_problem());
 }
 
 bool
@@ -53,12 +61,20 @@ api_try_open(const struct rmq_config *config, int64_t end)
 
 	if (url != NULL && endpoint_problem(config, url) != NULL)
 		return false;
-	api_open_with(config, end);
 	api.end = end;
-	for (size_t i = 0; i < api.count; i++)
-		if (api.endpoints[i].unverified != NULL)
-			return false;
-	return http_available();
+	return api_open_optional(config, end) && http_available();
+}
+
+const char *
+api_address_problem(void)
+{
+	static char text[160];
+
+	if (api.count > 0)
+		return NULL;
+	snprintf(text, sizeof text, "its address is unknown beside the nonstandard AMQP port %u; set --management-url%s",
+	    api.config.uris->hosts->port, connect_ignores_management_variable() ? "" : " or AMQP_MANAGEMENT_URL");
+	return text;
 }
 
 const char *
@@ -296,97 +312,25 @@ ask_current(const struct api_request *r, struct rmq_error *e)
 	return ok ? parse_reply(r, &response, e) : NULL;
 }
 
-static json_t *
-get_global(const char *resource, const char *query, int64_t end, struct rmq_error *e)
-{
-	return ask_current(&(struct api_request){
-	    .method = "GET", .resource = resource, .vhost = api_no_vhost, .query = query, .end = end }, e);
-}
-
-/* Compares two cluster names.  Node names come from /api/vhosts, as /api/nodes needs more than the management tag. */
-static bool
-is_same_cluster(const char *api_name, const char *amqp_name)
-{
-	struct rmq_error e;
-	json_t *vhosts;
-	bool same;
-
-	if (strcmp(api_name, amqp_name) == 0)
-		return true;
-	vhosts = get_global("vhosts", "columns=cluster_state", 0, &e);
-	same = cluster_has_node(json_object_get(json_array_get(vhosts, 0), "cluster_state"), amqp_name);
-	json_decref(vhosts);
-	return same;
-}
-
 bool
 api_is_other_cluster(const char *name)
 {
+	const struct api_request request = { .method = "GET", .resource = "cluster-name", .vhost = api_no_vhost };
 	struct rmq_error e;
-	json_t *reply = get_global("cluster-name", NULL, 0, &e);
+	json_t *reply = ask_current(&request, &e);
 	const char *api_name = text_member(reply, "name");
-	bool other = *name != '\0' && *api_name != '\0' && !is_same_cluster(api_name, name);
+	bool other = *name != '\0' && *api_name != '\0' && strcmp(api_name, name) != 0;
 
 	json_decref(reply);
 	return other;
-}
-
-static void
-warn_unverified(struct endpoint *endpoint, const char *side)
-{
-	if (endpoint->unverified != NULL)
-		tool_warn("warning: the management API at %s may be another broker's, because the %s gave no cluster "
-		    "name; confirm the address with --management-url", endpoint->label, side);
-	endpoint->unverified = NULL;
-}
-
-/*
- * Exits if the AMQP port and the API belong to different clusters.  An unreachable AMQP port causes only a warning,
- * because a listing works without it.
- */
-static void
-compare_clusters(struct endpoint *endpoint, const char *api_name, int64_t limit_ms)
-{
-	const struct rmq_host *host = endpoint->unverified;
-	char *name = cluster_fetch_name(api.config, limit_ms);
-
-	if (*name == '\0')
-		warn_unverified(endpoint, "AMQP port");
-	else if (!is_same_cluster(api_name, name))
-		tool_fail(EX_CONFIG, "cannot use the management API at %s: it belongs to cluster '%s', but %s port %u "
-		    "is cluster '%s'; give the right address to --management-url", endpoint->label, api_name,
-		    host->name, host->port, name);
-	endpoint->unverified = NULL;
-	free(name);
-}
-
-/*
- * Checks that a guessed API address belongs to our cluster.  Returns false if the address is unavailable; any other
- * failure is left for the actual request to report.
- */
-static bool
-verify_endpoint(const struct api_request *r, struct rmq_error *e)
-{
-	struct endpoint *endpoint = &api.endpoints[api.current];
-	json_t *reply;
-
-	if (endpoint->unverified == NULL)
-		return true;
-	reply = get_global("cluster-name", NULL, r->end, e);
-	if (*text_member(reply, "name") != '\0')
-		compare_clusters(endpoint, text_member(reply, "name"), loop_earlier(timeout_ms(r), VERIFY_MS));
-	json_decref(reply);
-	return !is_temporary(e);
 }
 
 static json_t *
 ask_any(const struct api_request *r, struct rmq_error *e)
 {
 	for (size_t tried = 1;; tried++) {
-		json_t *reply = verify_endpoint(r, e) ? ask_current(r, e) : NULL;
+		json_t *reply = ask_current(r, e);
 
-		if (e->status == RMQ_OK)
-			warn_unverified(&api.endpoints[api.current], "API");
 		if (!is_temporary(e) || tried == api.count || (r->end != 0 && rmq_now() >= r->end))
 			return reply;
 		api.current = (api.current + 1) % api.count;

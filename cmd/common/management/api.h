@@ -6,8 +6,8 @@
  * Each of the broker's hosts is tried.  An API that has never answered is retried for the time of --wait or
  * --connect-timeout, and one that has answered for the time of --retry-time.  A caught signal ends the retries.
  *
- * If the AMQP port is unusual, the API's address is only a guess, and is verified before its first use: the program
- * exits with status 78 if the API belongs to another cluster, and warns if that is unknown.
+ * Unless the user names the API, its address is derived only from a host with the standard AMQP port.  Beside any other
+ * port, the default port of the API may belong to another broker, or to a stranger who must not get the login.
  */
 #ifndef API_H
 #define API_H
@@ -37,15 +37,21 @@ struct api_request {
 
 extern const char api_no_vhost[];	/* pass as .vhost for a request whose path has no virtual host */
 
-/* Prepares for requests.  `deadline' is an rmq_now() time; if it is negative, each request may take 10 s. */
+/*
+ * Prepares for requests, or exits with status 78 if the API has no usable address.  `deadline' is an rmq_now() time; if
+ * it is negative, each request may take 10 s.
+ */
 void	 api_open(int64_t deadline);
 /* Like api_open(), for a caller that already has the result of connect_config(). */
 void	 api_open_with(const struct rmq_config *config, int64_t deadline);
+/* Like api_open_with(), but returns false if the address is unknown.  Only lookup.h may be used after that. */
+bool	 api_open_optional(const struct rmq_config *config, int64_t deadline);
 /*
- * Like api_open_with(), for optional requests, which are abandoned at the time `end'.  Returns false if there is no
- * libcurl, if the user's URL is unusable, or if the API's address would be only a guess.
+ * Like api_open_optional(), for requests that are abandoned at the time `end'.  Also returns false if there is no
+ * libcurl, or if the user's URL is unusable.
  */
 bool	 api_try_open(const struct rmq_config *config, int64_t end);
+const char *api_address_problem(void);	/* why the address is unknown, and the remedy; NULL if it is known */
 const char *api_address(void);		/* the API's current URL without a login, for messages */
 /*
  * Sets the command's time limit, which errors name after the deadline, and a time at which all requests are abandoned.
@@ -80,7 +86,7 @@ void	 api_fail_if_unavailable(const char *resource, const struct rmq_error *erro
 bool	 api_is_own_row(const char *resource, const json_t *row);
 bool	 api_vhost_has_slash(void);	/* whether our virtual host's name contains a slash and is not just "/" */
 
-/* Whether the API is known to belong to another cluster than the one that announces this name over AMQP. */
+/* Whether the API gives another cluster name than this one, as it may if the user has named only the API. */
 bool	 api_is_other_cluster(const char *name);
 
 /* Reports a reply whose JSON has an unexpected shape, and exits with status 76. */

@@ -37,7 +37,6 @@ derive(const struct rmq_uri *u, const struct rmq_host *amqp)
 		.label = address(scheme, host, u->tls),
 		.connect_to = address("::", host, u->tls),
 		.broker = u,
-		.unverified = amqp->port != (u->tls ? AMQPS_PORT : AMQP_PORT) ? amqp : NULL,
 	};
 }
 
@@ -141,10 +140,12 @@ endpoint_list(const struct rmq_config *config, const char *url, size_t *count)
 		list[(*count)++] = parse(config, url);
 		return list;
 	}
-	for (const struct rmq_uri *u = config->uris; u < config->uris + config->nuris; u++) {
-		list = text_check(reallocarray(list, *count + u->nhosts, sizeof *list));
-		for (size_t i = 0; i < u->nhosts; i++)
+	for (const struct rmq_uri *u = config->uris; u < config->uris + config->nuris; u++)
+		for (size_t i = 0; i < u->nhosts; i++) {
+			if (u->hosts[i].port != (u->tls ? AMQPS_PORT : AMQP_PORT))
+				continue;
+			list = text_check(reallocarray(list, *count + 1, sizeof *list));
 			list[(*count)++] = derive(u, &u->hosts[i]);
-	}
+		}
 	return list;
 }

@@ -14,14 +14,12 @@ struct endpoint {
 	bool		 uses_name;	/* named_url has worked, so `url' is not tried again */
 	bool		 proxied;	/* `url' went through a proxy, so named_url must too */
 	const struct rmq_uri *broker;
-	/* The AMQP host from which the URL was guessed, if its unusual port makes the guess doubtful; or NULL. */
-	const struct rmq_host *unverified;
 };
 
 const char *endpoint_problem(const struct rmq_config *config, const char *url);	/* NULL: the user's URL is usable */
 /*
- * Returns one endpoint for the user's `url', or if that is NULL, one for each of the broker's hosts.  Exits with status
- * 78 if `url' is unusable.
+ * Returns one endpoint for the user's `url', or if that is NULL, one for each of the broker's hosts that has the
+ * standard AMQP port; without such a host the result is NULL.  Exits with status 78 if `url' is unusable.
  */
 struct endpoint	*endpoint_list(const struct rmq_config *config, const char *url, size_t *count);
 

@@ -21,6 +21,10 @@ get(struct api_request request, json_type type)
 	struct rmq_error error;
 	json_t *reply;
 
+	if (api_address_problem() != NULL) {
+		strlcpy(failure, api_address_problem(), sizeof failure);
+		return json_null();
+	}
 	timed_out = timed_out || (has_asked && api_is_past_deadline());
 	has_asked = true;
 	if (timed_out || !http_available())

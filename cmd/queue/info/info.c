@@ -258,7 +258,7 @@ queue_info(char **operands)
 	order_open(&s, "queue", LINK_ONE_SHOT);
 	if (!order_await(&s, RMQ_READY, -1, &e))
 		return order_close(&s, EX_OK);
-	api_open_with(&s.config, s.deadline >= 0 ? s.deadline : rmq_now() + s.limit);
+	(void)api_open_optional(&s.config, s.deadline >= 0 ? s.deadline : rmq_now() + s.limit);
 	s.deadline = -1;	/* AMQP must still be asked if a silent API uses up the time limit of -W */
 	return order_close(&s, report_on(&s, name, objects_queue(name)));
 }
