@@ -61,6 +61,7 @@ struct move_facts {
 
 	/* How it has ended. */
 	bool		 left_out;	/* it may have passed over messages that no filter excluded */
+	bool		 unreadable;	/* filters could not read some bodies; match_report() prints the line */
 	bool		 retries_ended;	/* a stop has cut --retry-time short */
 	bool		 closed;	/* the broker has confirmed the close of the source, or is gone */
 	bool		 lost_at_end;	/* the source was lost during the stop, after messages had been sent */

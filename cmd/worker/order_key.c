@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "match/explicit.h"
-#include "match/jsonscan.h"
 #include "match/memory.h"
 #include "tool/tool.h"
 #include "worker/order_key.h"
@@ -43,7 +42,7 @@ warn_of_mistake(bool unreadable, const struct rmq_properties *p, const struct rm
 	    p, d);
 	if ((warned = unreadable || selector.meant.name.len > 0))
 		tool_warn("warning: --order-by does not order messages in which '%s' %s%s%s", field,
-		    unreadable ? "cannot be read" : "is absent", unreadable ? jsonscan_explain(d->body) : "", hint);
+		    unreadable ? "cannot be read" : "is absent", unreadable ? selector_explain(&selector) : "", hint);
 }
 
 char *

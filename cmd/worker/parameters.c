@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "match/explicit.h"
-#include "match/jsonscan.h"
 #include "match/memory.h"
 #include "tool/cmdline.h"
 #include "tool/escape.h"
@@ -128,7 +127,7 @@ parameters_read(struct environ_source *message)
 
 		if (fault != NULL) {
 			snprintf(why, sizeof why, "the field '%.*s' %s%s%s", RMQ_TEXT(p->field), fault,
-			    value.kind == SELECTED_NOT_JSON ? jsonscan_explain(message->delivery->body) : "",
+			    value.kind == SELECTED_NOT_JSON ? selector_explain(&p->selector) : "",
 			    value.text.data != NULL ? "" :
 			    explicit_hint(&p->selector, EXPLICIT_THOROUGH, &properties, message->delivery));
 			return match_allocated(escape_for(false, why, strlen(why)));

@@ -82,6 +82,22 @@ judge() {
 	END
 }
 
+@test "under --none and --exactly, status 1 with text on standard error is a crash" {
+	local publish=(-- send -e "$x" -r a hello)
+	judge j "exec /usr/bin/python3 -S -c 'print(1); {}[\"total\"]'"
+	for count in --none '--exactly 1'; do
+		# shellcheck disable=SC2086 # an option and its value
+		run -70 expect $count -W 60 -e "$x" --judge ./j "${publish[@]}"
+		[[ $output == 'expect: cannot judge a message: ./j ended with exit status 1: Traceback'*"KeyError: 'total'" ]]
+	done
+	judge j 'read -r body; echo "is $body"; echo >&2; [ "$body" = bad ] && seq 50000 >&2'
+	run -1 expect --none -W 60 -e "$x" --judge ./j -- sh -c "printf 'good\nbad\n' | send -e $x -r a -l"
+	[[ $output == 'expect: a forbidden message arrived:'*'body: bad' ]]
+	judge j 'echo "too small"; exit 1'
+	run -1 expect --exactly 1 -W "$while_it_lasts" -e "$x" --judge ./j "${publish[@]}"
+	[[ $output == *'+ judge: too small'* ]]
+}
+
 @test "--judge has any number of messages, and each once" {
 	judge j 'read -r n; echo "$n" >>asked; exit 1'
 	: >asked

@@ -47,7 +47,7 @@ peek() { receive --peek -q "$q" "$@"; }
 @test "a message that cannot be tested stays, with one warning for each cause" {
 	printf '%s\n' text text '{"id":"17"}' | send -q "$q" -l
 	run -0 move --discard --filter '.id != 17' "$q"
-	[ "${lines[0]}" = "move: warning: skipping messages in which the body is not JSON, so '.id' cannot be tested; add --filter . to exclude such messages" ]
+	[ "${lines[0]}" = "move: warning: skipping messages in which the body is not JSON, so '.id' cannot be tested; add --filter . to exclude such messages and compressed ones" ]
 	[ "${lines[1]}" = "move: warning: skipping messages in which '.id' is a string, which cannot be compared with 17" ]
 	await_depth 10 3 "$q"
 }

@@ -225,14 +225,14 @@ overlap() { # FIELD RUNNING WAITING
 	local bytes reason
 	while read -r bytes reason; do
 		printf %b "$bytes" | send -q "$queue" -
-		run -0 receive -q "$queue" --peek --filter .a=1
-		[[ $output == *"the body is not JSON ($reason), so '.a' cannot be tested"* ]]
+		run receive -q "$queue" --peek --filter .a=1
+		[[ $output == *"the body is "*"${reason#it is }"*"cannot be tested"* ]]
 		run work --max-jobs 1 --attempts 1 --order-by .a --env a=.a true
 		[[ $output == *"cannot be read ($reason)"*"the body is not JSON ($reason)"* ]]
 	done <<-END
 		\xff\xfe1\x00 it is UTF-16 or UTF-32
 		\xff\xfe\x00\x001\x00\x00\x00 it is UTF-16 or UTF-32
-		\x1f\x8b\x08 it is compressed with gzip
+		\x1f\x8b\x08 it is compressed, but truncated or damaged
 		{"a":"\xe9"} it is not valid UTF-8
 		$(letters 3000 | tr a '[')$(letters 3000 | tr a ']') it is nested too deeply
 	END

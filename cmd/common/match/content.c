@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 /* See content.h. */
 
+#include <ctype.h>
+#include <string.h>
+#include <strings.h>
+
 #include "match/content.h"
 #include "match/memory.h"
 #include "tool/compression.h"
@@ -25,7 +29,7 @@ has_control_character(struct rmq_bytes text)
 bool
 content_applies_to(struct rmq_bytes operand)
 {
-	return operand.len > 0 && rmq_utf8(operand) && !has_control_character(operand);
+	return operand.len > 0 && rmq_utf8(operand);
 }
 
 /*
@@ -64,7 +68,8 @@ decompress(struct content *content, struct rmq_bytes body)
 		content->text = (struct rmq_bytes){ storage->len, storage->data };
 	if (result == GZIP_OK)
 		return;
-	if (result == GZIP_EXTRA_BYTES)
+	content->is_partial = result == GZIP_EXTRA_BYTES;
+	if (content->is_partial)
 		content->problem = "compressed, but ends with other or damaged data";
 	else if (result == GZIP_TOO_LARGE)
 		content->problem = "compressed, and holds more than 16 MiB";
@@ -82,14 +87,77 @@ find_problem(struct rmq_bytes text)
 	return compression_describe(text.data, text.len);
 }
 
-void
-content_read(struct content *content, struct rmq_bytes body)
+/* Whether a property has one of the lower-case names as a word, as "x-gzip" and "gzip:UTF-8" have "gzip". */
+static bool
+label_names(struct rmq_bytes label, const char *const *names)
 {
-	if (content->is_read)
-		return;
+	const char *text = label.data;
+
+	for (size_t at = 0; at < label.len; at++) {
+		if (at > 0 && isalnum((unsigned char)text[at - 1]))
+			continue;
+		for (const char *const *name = names; *name != NULL; name++) {
+			size_t end = at + strlen(*name);
+
+			if (end <= label.len && strncasecmp(text + at, *name, end - at) == 0 &&
+			    (end == label.len || isdigit((unsigned char)text[end - 1]) ||
+			    !isalpha((unsigned char)text[end])))
+				return true;
+		}
+	}
+	return false;
+}
+
+/* A word in Cyrillic or Greek UTF-16 is valid UTF-8 without a NUL, but every other byte of it is below the tab. */
+static bool
+is_plain_text(struct rmq_bytes text, unsigned char lowest)
+{
+	const unsigned char *bytes = text.data;
+
+	for (size_t i = 0; i < text.len; i++)
+		if (bytes[i] < lowest)
+			return false;
+	return rmq_utf8(text);
+}
+
+static const char *
+find_labelled_problem(const struct rmq_properties *p, struct rmq_bytes text, bool is_decompressed)
+{
+	static const char *const wide[] = { "utf-16", "utf16", "utf_16", "utf-32", "utf32", "utf_32", "ucs-2", "ucs2",
+	    "ucs-4", "ucs4", NULL };
+	static const char *const compressions[] = { "br", "brotli", "bz2", "bzip2", "compress", "deflate", "gz", "gzip",
+	    "lz4", "lzma", "lzo", "snappy", "xz", "zip", "zlib", "zstandard", "zstd", NULL };
+
+	if ((label_names(p->content_encoding, wide) || label_names(p->content_type, wide)) &&
+	    !is_plain_text(text, '\t'))
+		return "UTF-16 or UTF-32";
+	if (!is_decompressed && label_names(p->content_encoding, compressions) && !is_plain_text(text, 1))
+		return "compressed as its content-encoding says, but not with gzip or zlib";
+	return NULL;
+}
+
+struct rmq_bytes
+content_read(struct content *content, const struct rmq_properties *p, struct rmq_bytes body)
+{
+	bool is_new = !content->is_read;
+	struct rmq_bytes text;
+
 	content->is_read = true;
-	if (compression_has_gzip_magic(body.data, body.len) || is_zlib_without_dictionary(body))
+	if (is_new && (compression_has_gzip_magic(body.data, body.len) || is_zlib_without_dictionary(body)))
 		decompress(content, body);
-	if (content->problem == NULL)
-		content->problem = find_problem(content->text.data != NULL ? content->text : body);
+	text = content->text.data != NULL ? content->text : body;
+	if (is_new && content->problem == NULL)
+		content->problem = find_problem(text);
+	if (is_new && content->problem == NULL && p != NULL)
+		content->problem = find_labelled_problem(p, text, content->text.data != NULL);
+	return text;
+}
+
+struct content *
+content_scratch(void)
+{
+	static struct content content;
+
+	content_reset(&content);
+	return &content;
 }

@@ -4,6 +4,7 @@
 #include <sys/queue.h>
 #include <sys/wait.h>
 
+#include <ctype.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
@@ -108,7 +109,8 @@ start(struct hooks *h, struct entry *e, struct rmq *mq)
 {
 	const struct rmq_delivery *d = &e->result.delivery;
 	const struct capture_options options = { .timeout_ms = h->config.timeout_ms,
-	    .with_errors = e->stage == JUDGE && h->config.capture_errors, .tail_only = e->stage == JUDGE };
+	    .with_errors = e->stage == JUDGE && h->config.capture_errors, .tail_only = e->stage == JUDGE,
+	    .errors_apart = e->stage == JUDGE && h->config.errors_mean_crash };
 	struct job job = { .argv = command_of(h, e), .input = d->body };
 	struct rmq_properties properties;
 	struct rmq_delivery original;
@@ -126,13 +128,25 @@ start(struct hooks *h, struct entry *e, struct rmq *mq)
 		    "cannot run %s: %s", job.argv[0], ulimit_strerror(error.code));
 }
 
+/* What the command wrote to a standard error that is kept apart, without final white space. */
+static struct rmq_bytes
+errors_of(const struct capture *c)
+{
+	size_t len = c->errors.len;
+
+	while (len > 0 && isspace((unsigned char)c->errors.data[len - 1]))
+		len--;
+	return (struct rmq_bytes){ len, c->errors.data };
+}
+
 /* A shell or env(1) that cannot run the real command exits with 126 or 127, which is not the message's fault. */
 static void
 report_failure(struct hooks *h, struct entry *e, enum capture_state state, int code)
 {
 	const char *what = e->stage == JUDGE ? "cannot judge a message" : "cannot transform a message";
 	const char *name = command_of(h, e)[0];
-	struct rmq_bytes output = e->stage == JUDGE ? e->result.judge_output : rmq_bytes("");
+	struct rmq_bytes errors = errors_of(&h->captures[e->stage]);
+	struct rmq_bytes output = errors.len > 0 ? errors : e->stage == JUDGE ? e->result.judge_output : rmq_bytes("");
 	int status = code == 126 || code == 127 ? code : e->stage == JUDGE ? EX_SOFTWARE : EX_DATAERR;
 	int quoted = output.len < QUOTED_OUTPUT ? (int)output.len : QUOTED_OUTPUT;
 	char end[128];
@@ -160,7 +174,8 @@ complete_stage(struct hooks *h, struct entry *e, enum capture_state state)
 		e->result.judge_output = output;
 	} else if (code == 0)
 		e->result.body = output;
-	if (code == 1 && e->stage == JUDGE)
+	/* An uncaught exception gives status 1 in Python, Node.js, Ruby and Java. */
+	if (code == 1 && e->stage == JUDGE && errors_of(c).len == 0)
 		finish(e, HOOKS_SKIPPED);
 	else if (code != 0)
 		report_failure(h, e, state, code);
@@ -249,6 +264,7 @@ hooks_free(struct hooks *h)
 	while (hooks_next(h, NULL, &discarded))
 		;
 	rmq_buffer_free(&h->captures[JUDGE].output);
+	rmq_buffer_free(&h->captures[JUDGE].errors);
 	rmq_buffer_free(&h->captures[TRANSFORM].output);
 	environ_free(&h->environ);
 	free(h);

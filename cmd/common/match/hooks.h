@@ -25,6 +25,7 @@ struct hooks_config {
 	char		**judge, **transform;	/* argument vectors; NULL: none */
 	int64_t		 timeout_ms;		/* the time limit for one command; 0 if the caller enforces its own */
 	bool		 capture_errors;	/* the judge's standard error is part of its output */
+	bool		 errors_mean_crash;	/* instead it is kept apart, and makes status 1 a failure */
 };
 
 extern const struct opt opt_hooks[];		/* the options --judge, --transform and --command-timeout */

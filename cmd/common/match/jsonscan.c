@@ -9,7 +9,6 @@
 
 #include "match/jsonscan.h"
 #include "match/memory.h"
-#include "tool/compression.h"
 #include "tool/encoding.h"
 
 struct cursor {
@@ -174,20 +173,14 @@ jsonscan_document(struct rmq_bytes text)
 	return c.at == c.end && rmq_utf8(value) ? value : rmq_bytes(NULL);
 }
 
-const char *
-jsonscan_explain(struct rmq_bytes text)
+bool
+jsonscan_is_too_deep(struct rmq_bytes text)
 {
 	struct cursor c = cursor_of(text);
 
-	if (encoding_problem(c.at, text.len) != NULL)
-		return " (it is UTF-16 or UTF-32)";
-	if (compression_has_gzip_magic(c.at, text.len))
-		return " (it is compressed with gzip)";
 	c.at += encoding_bom_length(c.at, text.len);
 	skip_space(&c);
-	if (!skip_value(&c, 0) && c.too_deep)
-		return " (it is nested too deeply)";
-	return rmq_utf8(text) ? "" : " (it is not valid UTF-8)";
+	return !skip_value(&c, 0) && c.too_deep;
 }
 
 size_t

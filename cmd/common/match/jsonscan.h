@@ -22,8 +22,7 @@ struct jsonscan_item {
 
 /* Validates JSON text, and returns it without a BOM and surrounding white space; NULL data if it is not JSON. */
 struct rmq_bytes jsonscan_document(struct rmq_bytes text);
-/* For text that is not JSON: returns an evident cause in the form " (it is ...)", or else "". */
-const char *jsonscan_explain(struct rmq_bytes text);
+bool	jsonscan_is_too_deep(struct rmq_bytes text);	/* whether jsonscan_document() refuses it for its nesting */
 /* The length of the JSON string at the start of the text; 0 if there is none. */
 size_t	jsonscan_string_length(const char *text);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See selector.h. */
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -151,11 +152,32 @@ follow_path(struct selector *s, struct path_position start)
 }
 
 static struct selector_value
-get_from_body(struct selector *s, struct rmq_bytes body)
+get_from_body(struct selector *s, const struct rmq_properties *p, struct rmq_bytes text, struct content *content)
 {
-	struct path_position start = { jsonscan_document(body) };
+	struct path_position start = { jsonscan_document(text) };
 
-	return start.value.data != NULL ? follow_path(s, start) : (struct selector_value){ SELECTED_NOT_JSON };
+	if (start.value.data == NULL && content != NULL) {
+		text = content_read(content, p, text);
+		if ((s->unreadable = content->problem) == NULL)
+			start.value = jsonscan_document(content->text);
+	}
+	if (start.value.data != NULL)
+		return follow_path(s, start);
+	if (s->unreadable == NULL && jsonscan_is_too_deep(text))
+		s->unreadable = "nested too deeply";
+	s->not_utf8 = !rmq_utf8(text);
+	return (struct selector_value){ SELECTED_NOT_JSON };
+}
+
+const char *
+selector_explain(const struct selector *s)
+{
+	static char cause[128];
+
+	if (s->unreadable == NULL)
+		return s->not_utf8 ? " (it is not valid UTF-8)" : "";
+	snprintf(cause, sizeof cause, " (it is %s)", s->unreadable);
+	return cause;
 }
 
 static struct rmq_bytes
@@ -244,14 +266,22 @@ note_miss(struct selector *s, const struct rmq_properties *p, const struct rmq_d
 struct selector_value
 selector_get(struct selector *s, const struct rmq_properties *p, const struct rmq_delivery *d)
 {
+	return selector_read(s, p, d, content_scratch());
+}
+
+struct selector_value
+selector_read(struct selector *s, const struct rmq_properties *p, const struct rmq_delivery *d, struct content *content)
+{
 	struct selector_value value;
 
+	s->unreadable = NULL;
+	s->not_utf8 = false;
 	p = p != NULL ? p : &no_properties;
 	warn_of_hidden_header(s, p->headers);
 	if (s->kind == SELECTOR_BODY)
 		value = (struct selector_value){ SELECTED_STRING, d->body.len > 0 ? d->body : rmq_bytes("") };
 	else
-		value = s->kind == SELECTOR_PATH ? get_from_body(s, d->body) : get_field(s, p, d);
+		value = s->kind == SELECTOR_PATH ? get_from_body(s, p, d->body, content) : get_field(s, p, d);
 	s->found = s->found || value.text.data != NULL;
 	if (!s->found && (value.kind != SELECTED_NOT_JSON || s->path.count > 0))
 		note_miss(s, p, d);

@@ -3,7 +3,7 @@
  * selector - names one value of a message
  *
  *	body			the whole body
- *	.customer.id		a path into a JSON body; see path.h
+ *	.customer.id		a path into a JSON body, which may be compressed; see path.h and content.h
  *	NAME			a property or else a header; see message/field.h
  *	x-death[0].count	a path into a header, unless the message has a header of this whole name
  *	header:NAME		a header, even if NAME would mean something else
@@ -14,6 +14,7 @@
 
 #include <rmq.h>
 
+#include "match/content.h"
 #include "match/path.h"
 #include "match/similar.h"
 #include "message/field.h"
@@ -33,6 +34,9 @@ struct selector {
 	bool		 bad_path;	/* what follows "root" in the name is not a path */
 	/* The user was warned that a property or the body hides a header of this name. */
 	bool		 warned;
+	/* After SELECTED_NOT_JSON: why the body may still be JSON, in words that follow "the body is"; or NULL. */
+	const char	*unreadable;
+	bool		 not_utf8;	/* after SELECTED_NOT_JSON: the body's text is not even UTF-8 */
 	bool		 found;		/* some message has had the field */
 	uint64_t	 misses;	/* the number of messages that lacked the field before any had it */
 	/* The most similar field in messages that lacked this one, for "did you mean". */
@@ -72,11 +76,16 @@ void	selector_free(struct selector *selector);
 opt_set	selector_set_list;
 
 /*
- * Gets the value from a message; it is valid while the message is, until the selector's next use.  The properties may
+ * Gets the value from a message; it is valid while the message is, until any selector's next use.  The properties may
  * be NULL.
  */
 struct selector_value selector_get(struct selector *selector, const struct rmq_properties *properties,
 	    const struct rmq_delivery *delivery);
+/* The same, with the caller's content for this message.  If that is NULL, a path sees only the body's bytes. */
+struct selector_value selector_read(struct selector *selector, const struct rmq_properties *properties,
+	    const struct rmq_delivery *delivery, struct content *content);
+/* After SELECTED_NOT_JSON: returns an evident cause in the form " (it is ...)", or else "".  The memory is static. */
+const char *selector_explain(const struct selector *selector);
 /* Like selector_get(), but only for a path into a header, such as x-death[0].count.  Puts that header in "root". */
 struct selector_value selector_get_nested(struct selector *selector, const struct rmq_properties *properties);
 /*

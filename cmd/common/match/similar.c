@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "match/content.h"
 #include "match/jsonscan.h"
 #include "match/memory.h"
 #include "match/path.h"
@@ -275,7 +276,8 @@ search(struct search *s, unsigned places, const struct rmq_properties *p, const 
 	if (places & SIMILAR_HEADERS)
 		walk_headers(s, p->headers);
 	if (places & SIMILAR_BODY)
-		walk_json(s, (struct path_position){ jsonscan_document(d->body) }, 0);
+		walk_json(s, (struct path_position){ jsonscan_document(content_read(content_scratch(), p, d->body)) },
+		    0);
 	if (seeks_typos)
 		suggest_body(s, places);
 	rmq_buffer_free(&s->wanted);

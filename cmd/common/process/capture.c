@@ -18,70 +18,83 @@ enum { READS_PER_POLL = 32 };
 
 static LIST_HEAD(, capture) running;
 
+static void
+close_end(int *fd)
+{
+	if (*fd != -1)
+		close(*fd);
+	*fd = -1;
+}
+
+static bool
+open_pipe(int ends[static 2])
+{
+	return pipe2(ends, O_CLOEXEC) == 0 && fcntl(ends[0], F_SETFL, O_NONBLOCK) != -1;
+}
+
 bool
 capture_start(struct capture *c, struct job job, struct capture_options options, struct job_error *error)
 {
-	int ends[2];
-	pid_t pid;
+	int output[2] = { -1, -1 }, errors[2] = { -1, -1 };
+	pid_t pid = -1;
 
-	c->output.len = 0;
-	if (pipe2(ends, O_CLOEXEC) == -1) {
+	c->output.len = c->errors.len = 0;
+	if (open_pipe(output) && (!options.errors_apart || open_pipe(errors))) {
+		job.output = output[1];
+		job.errors = options.with_errors && !options.errors_apart ? output[1] : errors[1];
+		pid = job_start(&job, error);
+	} else
 		*error = (struct job_error){ JOB_NO_RESOURCES, errno };
-		return false;
-	}
-	job.output = ends[1];
-	job.errors = options.with_errors ? ends[1] : -1;
-	pid = job_start(&job, error);
-	close(ends[1]);
+	close_end(&output[1]);
+	close_end(&errors[1]);
 	if (pid == -1) {
-		close(ends[0]);
+		close_end(&output[0]);
+		close_end(&errors[0]);
 		return false;
 	}
-	fcntl(ends[0], F_SETFL, O_NONBLOCK);
-	*c = (struct capture){ .options = options, .pid = pid, .fd = ends[0], .output = c->output };
+	*c = (struct capture){ .options = options, .pid = pid, .fd = output[0], .errors_fd = errors[0],
+	    .output = c->output, .errors = c->errors };
 	c->started_at = c->active_at = rmq_now();
 	LIST_INSERT_HEAD(&running, c, link);
 	return true;
 }
 
 static void
-close_output(struct capture *c)
-{
-	if (c->fd != -1)
-		close(c->fd);
-	c->fd = -1;
-}
-
-static void
 finish(struct capture *c)
 {
-	close_output(c);
+	close_end(&c->fd);
+	close_end(&c->errors_fd);
 	guard_reaped(c->pid);
 	LIST_REMOVE(c, link);
 	c->pid = 0;
 }
 
 static void
-read_output(struct capture *c)
+read_pipe(struct capture *c, int *fd, struct rmq_buffer *to, bool tail_only, size_t head)
 {
-	size_t head = c->options.head;
-
-	for (int i = 0; i < READS_PER_POLL && c->fd != -1; i++) {
+	for (int i = 0; i < READS_PER_POLL && *fd != -1; i++) {
 		ssize_t n;
 
-		if (!rmq_buffer_reserve(&c->output, READ_SIZE + (head > 0 ? head - c->output.len : 0)))
+		if (!rmq_buffer_reserve(to, READ_SIZE + (head > 0 ? head - to->len : 0)))
 			tool_fail(EX_OSERR, "cannot read the output of a command: out of memory");
-		if ((n = read(c->fd, c->output.data + c->output.len, READ_SIZE)) == -1)
+		if ((n = read(*fd, to->data + to->len, READ_SIZE)) == -1)
 			return;
 		c->active_at = rmq_now();
-		c->output.len += (size_t)n;
-		if (c->options.tail_only && c->output.len > CAPTURE_TAIL)
-			rmq_buffer_drop(&c->output, c->output.len - CAPTURE_TAIL);
-		if (head > 0 && c->output.len > head)
-			c->output.len = head;
+		to->len += (size_t)n;
+		if (tail_only && to->len > CAPTURE_TAIL)
+			rmq_buffer_drop(to, to->len - CAPTURE_TAIL);
+		if (head > 0 && to->len > head)
+			to->len = head;
 		if (n == 0)
-			close_output(c);
+			close_end(fd);
 	}
+}
+
+static void
+read_output(struct capture *c)
+{
+	read_pipe(c, &c->fd, &c->output, c->options.tail_only, c->options.head);
+	read_pipe(c, &c->errors_fd, &c->errors, true, 0);
 }
 
 void

@@ -87,7 +87,7 @@ read_field(struct rmq_message *m, struct rmq_error *why)
 	if (fallback_key != NULL)
 		return use_key(m, rmq_bytes(fallback_key), why);
 	if (value.kind == SELECTED_NOT_JSON)
-		return rmq_fail(why, RMQ_BAD_RECORD, 0, "it is not JSON%s" NO_FALLBACK, jsonscan_explain(m->body));
+		return rmq_fail(why, RMQ_BAD_RECORD, 0, "it is not JSON%s" NO_FALLBACK, selector_explain(&field));
 	return rmq_fail(why, RMQ_BAD_RECORD, 0, "it has no string, number or boolean at %s" NO_FALLBACK, field.name);
 }
 
