@@ -261,6 +261,12 @@ consumers_limited(struct consumers *all)
 }
 
 void
+consumers_get_singly(struct consumers *all)
+{
+	all->context.gets.single = true;
+}
+
+void
 consumers_reset(struct consumers *all, bool connection_lost)
 {
 	struct consumer_context *c = &all->context;
@@ -268,6 +274,7 @@ consumers_reset(struct consumers *all, bool connection_lost)
 	if (c->ledger != NULL && !ledger_void(c->ledger, connection_lost))
 		c->host.no_memory(c->host.mq);
 	settler_reset(&c->settler);
+	c->gets.pending = 0;
 	all->progressed = false;
 	for (size_t i = 0; i < all->count; i++)
 		consumer_reset(all->list[i], connection_lost);

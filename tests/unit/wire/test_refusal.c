@@ -126,6 +126,8 @@ test_texts_without_names(void **state)
 	    RMQ_REFUSAL_TOKEN_EXPIRED);
 	assert_int_equal(kind_of(530, "NOT_ALLOWED - reached maximum (1) of consumers per channel"),
 	    RMQ_REFUSAL_CONSUMER_LIMIT);
+	assert_int_equal(kind_of(506, "RESOURCE_ERROR - 9 replies (36000000 bytes) are pending delivery to the client"),
+	    RMQ_REFUSAL_PENDING_REPLIES);
 	assert_int_equal(kind_of(406, "PRECONDITION_FAILED - delivery acknowledgement on channel 1 timed out. Timeout"),
 	    RMQ_REFUSAL_ACK_TIMEOUT);
 	assert_int_equal(kind_of(406, "PRECONDITION_FAILED - message size 9 is larger than configured max size 8"),
