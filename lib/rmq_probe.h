@@ -46,9 +46,10 @@ void		 rmq_unbind(struct rmq *mq, const struct rmq_binding *b);
 const char	*rmq_order_in_doubt(const struct rmq *mq);
 
 /*
- * A browsing consumer reads a classic queue with basic.get, so it neither triggers auto-delete nor waits for a single
- * active consumer.  Once it has found the queue empty, it continues only when rmq_look_at_queue() reports messages;
- * that answer counts it as a consumer.  Not for use with no_ack, exclusive or a stream offset.
+ * Unless it may subscribe, a browsing consumer reads a classic queue with basic.get, so it neither triggers auto-delete
+ * nor waits for a single active consumer.  Once it has found the queue empty, it continues only when
+ * rmq_look_at_queue() reports messages; that answer counts it as a consumer.  Not for use with no_ack, exclusive or a
+ * stream offset.
  * After three lost connections without progress the session fails with RMQ_UNCONFIRMED, since a message may cause them;
  * other consumers then have a prefetch of 1 until they are past the requeued messages.
  * A browser knows its queue's type by its first delivery; other consumers may learn it later.

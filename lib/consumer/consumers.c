@@ -261,9 +261,9 @@ consumers_limited(struct consumers *all)
 }
 
 void
-consumers_get_singly(struct consumers *all)
+consumers_replies_exceeded(struct consumers *all)
 {
-	all->context.gets.single = true;
+	gets_exceeded(&all->context.gets);
 }
 
 void
@@ -274,7 +274,7 @@ consumers_reset(struct consumers *all, bool connection_lost)
 	if (c->ledger != NULL && !ledger_void(c->ledger, connection_lost))
 		c->host.no_memory(c->host.mq);
 	settler_reset(&c->settler);
-	c->gets.pending = 0;
+	gets_reset(&c->gets);
 	all->progressed = false;
 	for (size_t i = 0; i < all->count; i++)
 		consumer_reset(all->list[i], connection_lost);

@@ -31,6 +31,7 @@ struct consumer_host {
 	const char	*(*named_queue)(const struct rmq *mq);
 	/* Whether this broker reveals a queue's type only by refusing a declaration, which it then fills in. */
 	bool		 (*type_by_declare)(const struct rmq *mq, const char *queue, amqp_queue_declare_t *declare);
+	bool		 (*limits_replies)(const struct rmq *mq);	/* see gets.h */
 	int64_t		 (*answer_time)(const struct rmq *mq);
 };
 

@@ -18,7 +18,7 @@ prefetch_want(struct prefetch *p, uint16_t count, size_t set_aside)
 }
 
 /* A prefetch above the initial one is used only if it is known that it can be lowered again. */
-uint16_t
+void
 prefetch_first(struct prefetch *p, bool browses, bool isolates)
 {
 	p->current = browses || p->replace == REPLACE_WORKS || p->wanted < p->initial ? p->wanted : p->initial;
@@ -26,7 +26,6 @@ prefetch_first(struct prefetch *p, bool browses, bool isolates)
 		p->current = 1;
 	p->granted += p->current;
 	p->after_loss &= p->current < p->initial;
-	return p->current;
 }
 
 bool

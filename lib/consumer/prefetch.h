@@ -24,8 +24,8 @@ struct prefetch {
 
 void	prefetch_init(struct prefetch *p, const struct rmq_consumer *config);
 void	prefetch_want(struct prefetch *p, uint16_t count, size_t set_aside);
-/* Returns the prefetch for a consumer that is not subscribed yet; 1 if it `isolates' a suspected poison message. */
-uint16_t prefetch_first(struct prefetch *p, bool browses, bool isolates);
+/* Sets the prefetch for a consumer that is not subscribed yet; 1 if it `isolates' a suspected poison message. */
+void	prefetch_first(struct prefetch *p, bool browses, bool isolates);
 uint16_t prefetch_next(const struct prefetch *p);	/* the prefetch for a replacement */
 bool	prefetch_recovers(const struct prefetch *p);	/* whether a loss has left it lower than wanted */
 /* Whether to repeat a withdrawn trial at once, because it could now take over. */

@@ -41,13 +41,20 @@ report(struct rmq *mq, enum rmq_event_type type)
 		session_event(mq, (struct rmq_event){ .type = type });
 }
 
+bool
+consume_limits_replies(const struct rmq *mq)
+{
+	return rmq_server_release(mq) >= RMQ_VERSION(4, 4);
+}
+
 struct consumers *
 consume_new(struct rmq *mq)
 {
 	return consumers_new(&(struct consumer_host){
 	    .mq = mq, .request = request, .settle = parking_settle, .inspect = inspect, .report = report,
 	    .no_memory = session_no_memory, .may_declare = permission_allows_look, .named_queue = rmq_named_queue,
-	    .type_by_declare = inspect_by_declare, .answer_time = rmq_answer_time });
+	    .type_by_declare = inspect_by_declare, .limits_replies = consume_limits_replies,
+	    .answer_time = rmq_answer_time });
 }
 
 bool

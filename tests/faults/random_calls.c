@@ -262,15 +262,15 @@ consume(void)
 	c->queue = (int)((r.first_queue + r.nconsumers++) % QUEUES);
 	how.queue = queues[c->queue];
 	how.browse = c->browse = below(3) == 0;
-	how.may_subscribe = c->browse && below(3) == 0;
+	how.subscribing = c->browse && below(3) == 0 ? RMQ_SUBSCRIBE_FOR_SPEED : RMQ_SUBSCRIBE_NEVER;
 	how.no_ack = c->no_ack = !c->browse && c->queue != STREAM && below(8) == 0;
 	if (c->queue == STREAM && !c->browse) {
 		how.arguments = arguments = rmq_table_new();
 		require(arguments != NULL, "no memory");
 		require(rmq_table_set(arguments, "x-stream-offset", RMQ_STRING, "first", &e), e.text);
 	}
-	trace("consume %s: prefetch %u, browse %d, may_subscribe %d, no_ack %d", types[c->queue], how.prefetch,
-	    how.browse, how.may_subscribe, how.no_ack);
+	trace("consume %s: prefetch %u, browse %d, subscribing %d, no_ack %d", types[c->queue], how.prefetch,
+	    how.browse, (int)how.subscribing, how.no_ack);
 	rmq_consume(r.mq, &how);
 	rmq_table_free(arguments);
 }

@@ -16,13 +16,13 @@ struct scan {
 	unsigned	 queues;
 	struct run {
 		size_t		 count, size;
-	}		 runs[4];
+	}		 runs[7];
 	bool		 caller_stalls;		/* it takes nothing from the broker's close until the socket's end */
 };
 
 struct outcome {
 	unsigned	 closes;
-	size_t		 in_flight;		/* the most unanswered requests */
+	size_t		 in_flight;		/* the most unanswered requests on the last connection */
 };
 
 static size_t
@@ -102,6 +102,7 @@ serve(struct peer *p, const struct scan *s, struct outcome *o)
 	size_t asked = 0, bytes = 0;
 	amqp_method_number_t id;
 
+	o->in_flight = 0;
 	for (size_t written = 0; written < length(s); written++) {
 		peer_turns(p);
 		while (peer_heard(p, &id)) {
@@ -127,6 +128,7 @@ play(const struct scan *s)
 	struct peer p;
 
 	peer_listen(&p, &(struct rmq_config){ 0 });
+	p.version = "4.4.2";
 	for (unsigned i = 0; i < s->queues; i++)
 		rmq_consume(p.mq, &(struct rmq_consumer){ .queue = "q", .prefetch = UINT16_MAX, .browse = true });
 	do
@@ -157,7 +159,8 @@ static void
 large_messages_behind_small_ones_cost_one_connection(void **state)
 {
 	(void)state;
-	assert_int_equal(play(&(struct scan){ 1, { { 20, 10 }, { 40, MB }, { 3, LARGEST } } }).closes, 1);
+	assert_int_equal(play(&(struct scan){ 1, { { 20, 10 }, { 40, MB } } }).closes, 1);
+	assert_int_equal(play(&(struct scan){ 1, { { 20, 10 }, { 4, LARGEST }, { 40, MB } } }).closes, 1);
 	assert_int_equal(play(&(struct scan){ 1, { { 20, 10 }, { 40, MB } }, .caller_stalls = true }).closes, 1);
 }
 
@@ -168,6 +171,29 @@ small_messages_keep_their_pipeline_behind_a_large_one(void **state)
 	assert_int_equal(play(&(struct scan){ 1, { { 1, MB }, { 600, 10 } } }).in_flight, 512);
 }
 
+static void
+the_window_grows_again_after_a_close(void **state)
+{
+	struct outcome among_large = play(&(struct scan){ 1, { { 20, 10 }, { 60, MB } } });
+	struct outcome far_behind = play(&(struct scan){ 1, { { 20, 10 }, { 40, MB }, { 2500, 10 } } });
+
+	(void)state;
+	assert_int_equal(among_large.closes, 1);
+	assert_in_range(among_large.in_flight, 8, 9);
+	assert_int_equal(far_behind.closes, 1);
+	assert_int_equal(far_behind.in_flight, 512);
+}
+
+/* The peer starts again at the first message, as a peek does, so each further run of large ones could end it. */
+static void
+a_scan_with_many_runs_of_large_messages_loses_two_connections(void **state)
+{
+	struct scan s = { 1, { { 20, 10 }, { 40, MB }, { 2500, 10 }, { 40, MB }, { 2500, 10 }, { 40, MB } } };
+
+	(void)state;
+	assert_int_equal(play(&s).closes, 2);
+}
+
 int
 main(void)
 {
@@ -176,6 +202,8 @@ main(void)
 		cmocka_unit_test(several_queues_share_the_limit),
 		cmocka_unit_test(large_messages_behind_small_ones_cost_one_connection),
 		cmocka_unit_test(small_messages_keep_their_pipeline_behind_a_large_one),
+		cmocka_unit_test(the_window_grows_again_after_a_close),
+		cmocka_unit_test(a_scan_with_many_runs_of_large_messages_loses_two_connections),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
