@@ -71,7 +71,7 @@ arrived() { receive -u "$NEW" -q "$1" --until-done -F '%r:%s\n' | paste -sd ' ';
 	await 60 test -e started
 	order ready
 	run -1 sh -c "$(sed 's/-W 60/-W 10/' messages)"
-	[[ $output == *"timed out"*"queue 'orders'"* ]]
+	[[ $output == *"not done: another consumer of queue 'orders' may hold messages"* ]]
 	end_spawned
 	await_consumers 60 0 orders
 	sh messages

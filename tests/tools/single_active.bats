@@ -72,3 +72,17 @@ backlog() { # TYPE COUNT
 	worker -q "$q" -u "$through$vhost" --idle-timeout 1 awk 1 >got
 	seq 20 | cmp - got
 }
+
+@test "a move that loses its turn to a standby gives 1, and with a fixed prefetch keeps it" {
+	spawn_proxy --delay 0.2
+	for row in '1' '0 --prefetch=100'; do
+		read -r expected option <<<"$row"
+		backlog quorum 50
+		queue declare "$q.to"
+		spawn "move$expected" move ${option:+"$option"} -u "$through$vhost" "$q" "$q.to"
+		await_consumers 60 1 "$q"
+		spawn "standby$expected" worker -q "$q" -p 100 --grace 0 -- sleep 600
+		expect_status "$expected" "move$expected"
+	done
+	grep -q 'another consumer has taken over, probably as its single active consumer' move1.err
+}
