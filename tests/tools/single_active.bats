@@ -86,3 +86,10 @@ backlog() { # TYPE COUNT
 	done
 	grep -q 'another consumer has taken over, probably as its single active consumer' move1.err
 }
+
+@test "a move from a single active consumer's queue without a standby gives 0" {
+	backlog quorum 50
+	queue declare "$q.to"
+	move --until-done "$q" "$q.to"
+	get_pika "$q.to" 50 | cmp - <(seq 50)
+}
