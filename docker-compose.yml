@@ -9,7 +9,7 @@
 # If you change either port, set AMQP_MANAGEMENT_URL as well as AMQP_URL.
 services:
   rabbitmq:
-    image: rabbitmq:${RABBITMQ_TAG:-4.3-management}
+    image: rabbitmq:${RABBITMQ_TAG:-4.4-management}
     # The node is named after the host, and its data after the node. With a dot in it, rabbitmqctl
     # would need long names.
     hostname: rabbitmq

@@ -87,6 +87,25 @@ jobs:
       - run: scripts/github-toolchain
       - run: scripts/test --all
 
+  # The default of docker-compose.yml. Like there, the tag has no digest, so it follows patch releases.
+  default-rabbitmq:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    env:
+      BROKER_BACKEND: docker
+      RABBITMQ_TAG: 4.4-management
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+          fetch-depth: 0 # for the comparison with the previous release
+      - run: scripts/github-namespaces
+      - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3.2.1
+        with:
+          init-shell: none
+      - run: scripts/github-toolchain
+      - run: scripts/test --all
+
   macos:
     runs-on: macos-15
     timeout-minutes: 20

@@ -2,7 +2,7 @@
 # shellcheck shell=bash disable=SC2154 # scripts/broker sets dir, root and patience
 # A broker in a container, by docker-compose.yml of this project.
 
-docker_image=rabbitmq:${RABBITMQ_TAG:-4.3-management}
+docker_image=rabbitmq:${RABBITMQ_TAG:-4.4-management}
 
 # Version 2 is a plugin of docker, version 1 a program of its own; both read our file.
 docker_compose() {
@@ -45,7 +45,7 @@ docker_up() {
 	{
 		echo "export RABBITMQ_PORT=$port RABBITMQ_TLS_PORT=$((port + 5000)) RABBITMQ_MGMT_PORT=$((port + 10000))"
 		echo "export RABBITMQ_ERLANG_PORT=$((port + 2500))"
-		echo "export RABBITMQ_TAG=${RABBITMQ_TAG:-4.3-management} RABBITMQ_TLS_DIR=$dir/tls"
+		echo "export RABBITMQ_TAG=${RABBITMQ_TAG:-4.4-management} RABBITMQ_TLS_DIR=$dir/tls"
 		echo "project=rmq-tools-$port port=$port"
 	} >"$dir/docker.env"
 	echo "broker: starting a container of $docker_image" >&2
