@@ -14,11 +14,11 @@ setup() {
 once() { send -q "$q" -l -f "$log" --follow=once --checkpoint state "$@"; }
 quietly_once() { once "$@" 2>said && diff /dev/null said; }
 
-# A run that knows of missed lines, and sends the others. $output has its warnings.
+# A run that warns of a possible gap, and sends the others. $output has its warnings.
 once_with_loss() {
 	run -1 once "$@"
-	[[ $output == *$'\n'"send: cannot send all of '$log': some lines were missed, and the others were sent"* ]]
-	output=${output%$'\n''send: cannot send all of '*}
+	[[ $output == *$'\n'"send: some lines of '$log' may have been missed; the others were sent"* ]]
+	output=${output%$'\n''send: some lines of '*}
 }
 
 start() { spawn sender send -q "$q" -l -f "$log" --follow --checkpoint state "$@"; }

@@ -108,7 +108,7 @@ class Log:
         self.runs.append(run)
         status = run.process.wait(PEACE)
         errors = run.errors.read_text()
-        run.missed = status == 1 and "some lines were missed" in errors
+        run.missed = status == 1 and "may have been missed" in errors
         assert status == 0 or (run.missed and self.mode in WITH_GAPS), errors
 
     def write_line(self, file):

@@ -758,8 +758,8 @@ translated() { # COMMAND
 	rm -r "${logs%/*}"
 	mkdir -p "${logs/1234/5678}"
 	echo five >"${logs/1234/5678}/0.log"
-	run -0 sh ship
-	[[ $output == *'cannot be recovered' ]] # the manual mentions this needless warning
+	run -1 sh ship
+	[[ ${lines[0]} == *'cannot be recovered' ]] # the manual mentions this needless warning
 	[ "$(receive -q archive --until-empty | paste -sd ' ')" = 'one two three four five' ]
 }
 

@@ -64,7 +64,7 @@ burst_between_runs() { # LOGGER [PROCESSOR]
 		[ "$before" != line ] || echo line | with_svlogd 2
 		once
 		seq 9000 | with_svlogd 2
-		run -0 once
+		once_with_loss
 		[[ $output == "$expired 'main/@"*".s' may be missing" || $before = line && $output == *"after byte 5 cannot"* ]]
 		quietly_once
 		rm -r main state
@@ -114,7 +114,7 @@ burst_between_runs() { # LOGGER [PROCESSOR]
 	echo 2 >>app.log
 	ln -sfn "$PWD/12/25/b" app.log
 	echo 3 >app.log
-	run -0 once
+	once_with_loss
 	[[ $output == "send: warning: 'app.log' now points to '$PWD/12/25/b'; if it pointed to another file after '12/24/"*"', those lines are missing; give --file a glob that matches its targets" ]]
 	echo late >>12/24/$'\xff'
 	quietly_once
@@ -147,8 +147,8 @@ burst_between_runs() { # LOGGER [PROCESSOR]
 			# shellcheck disable=SC2086 # several directives
 			rotate 'olddir old' $mode
 		done
-		run -0 once
-		[ "${lines[-1]}" = "$moved_away" ]
+		once_with_loss
+		[ "${lines[-2]}" = "$moved_away" ]
 		run -0 once
 		[[ $output != *warning* ]]
 		rm state
@@ -226,7 +226,7 @@ burst_between_runs() { # LOGGER [PROCESSOR]
 	once
 	echo 2 >2.log
 	rm 0.log
-	run -0 once
+	once_with_loss
 	[[ $output == *"any lines after byte 2 cannot be recovered" ]]
 	queue_has 0 2
 }
@@ -478,7 +478,7 @@ shred_seeded() { random_bytes 100000 >noise && shred --random-source=noise "$1";
 	mv app.log app.log.1
 	shred_seeded app.log.1
 	await 5 eval 'echo 4 >app.log && [ app.log -nt app.log.1 ]'
-	run -0 once
+	once_with_loss
 	[[ $output == *"send: warning: 'app.log.1' $shredded"* ]]
 	echo 5 >>app.log
 	quietly_once
@@ -527,11 +527,11 @@ has_text() { # FIRST LAST
 	quietly_once
 	shred --exact app.log
 	seq -f 'line %g' 201 400 >>app.log
-	once
+	once_with_loss
 	for n in 401 402; do
 		shred app.log
 		echo "line $n" >>app.log
-		once
+		once_with_loss
 	done
 	has_text 1 402
 }
@@ -541,13 +541,12 @@ has_text() { # FIRST LAST
 	seq -f 'line %g' 1500 >app.log
 	quietly_once
 	overwrite 8192 1
-	once
+	once_with_loss
 	# The end of the first pass fills the last block.
 	overwrite 16384 1
-	once
-	# The bytes after that pass's last newline were seen and not sent, unless the seed puts a newline at the end.
+	once_with_loss
 	overwrite 16384 2
-	once || [ $? -eq 1 ]
+	once_with_loss
 	echo 'line 1501' >>app.log
 	quietly_once
 	has_text 1499 1501
@@ -559,7 +558,7 @@ has_text() { # FIRST LAST
 		seq 1000 >app.log
 		quietly_once
 		{ random_bytes 4096 && printf %b "$end"; } >app.log
-		once
+		once_with_loss
 		echo 'ne 3' >>app.log
 		quietly_once
 		receive -q "$q" --until-empty | cmp - <(seq 1000 && cat app.log)
@@ -574,7 +573,7 @@ has_text() { # FIRST LAST
 	printf ';a;' >>app.log
 	mv app.log app.log.1
 	printf '2;' >app.log
-	once_more
+	run -1 once_more
 	receive -q "$q" --until-empty | tail -n 2 | diff - <(lines_of a 2)
 }
 
@@ -616,7 +615,7 @@ has_text() { # FIRST LAST
 	quietly_once
 	shred --exact app.log
 	printf '%s\n' first second >>app.log
-	once
+	once_with_loss
 	receive -q "$q" --until-empty | tail -c 13 | diff - <(lines_of first second)
 }
 
@@ -709,7 +708,7 @@ has_text() { # FIRST LAST
 	write_later skipped app-3.log app-2.log
 	gzip app-3.log
 	write_later 3 app.log app-3.log.gz
-	run -0 once
+	once_with_loss
 	[ "$output" = "send: warning: 'app-3.log.gz' is not sent, because its name may be that of another log; give --file a glob that also matches the rotated files" ]
 	quietly_once
 	queue_has 1 2 3

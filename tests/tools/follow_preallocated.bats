@@ -89,6 +89,6 @@ position_is_at_end_of() { grep "\"offset\": $(wc -c <"$1")," state; }
 	quietly_once
 	seq 301 400 | fill
 	truncate -s "$(seq 400 | wc -c)" app.log
-	once
+	once_with_loss
 	diff <(seq 400) <(receive -q "$q" --until-empty | sort -nu)
 }

@@ -359,8 +359,9 @@ route() {
 	send -q "$q" -l -f log --follow=once --checkpoint state
 	echo lost >>log
 	echo new >log
-	run -0 send -q "$q" -l -f log --follow=once --checkpoint state
-	[[ $output == *"warning: 'log' was truncated"*'any lines after byte 5 cannot be recovered' ]]
+	run -1 send -q "$q" -l -f log --follow=once --checkpoint state
+	[[ ${lines[0]} == *"warning: 'log' was truncated"*'any lines after byte 5 cannot be recovered' ]]
+	send -q "$q" -l -f log --follow=once --checkpoint state
 	drains_to "$q" sent new
 }
 
