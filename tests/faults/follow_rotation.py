@@ -178,11 +178,12 @@ class Log:
             first = self.runs.index(arrived[number - 1][0]) if number - 1 in arrived else 0
             assert any(run.warned for run in self.runs[first:]), f"{self.mode}: lost {sorted(lost)} in silence"
 
-    def check_missed(self, arrived):
-        """Status 1 needs a lost line, unless a killed run has sent lines that its checkpoint does not show."""
-        before, last = self.runs[-2:]
-        if last.missed and not (before.killed or before.lost_broker):
-            assert len(arrived) < self.written, f"{self.mode}: status 1, but every line arrived"
+    def check_missed(self):
+        """The last run exits with 1 if, and only if, it warns of a possible gap."""
+        last = self.runs[-1]
+        errors = last.errors.read_text()
+        warned = any(words in errors for words in ("be missing", "cannot be recovered", "not sent"))
+        assert last.missed == warned, f"{self.mode}: {errors}"
 
     def check(self):
         for run in self.runs:
@@ -194,7 +195,7 @@ class Log:
         expected, arrived = self.in_files(), self.arrived()
         assert expected
         self.check_gaps(expected - set(arrived), arrived)
-        self.check_missed(arrived)
+        self.check_missed()
         for number, runs in arrived.items():
             for first, second in zip(runs, runs[1:]):
                 explained = first.lost_broker or (first.killed and first is not second)
