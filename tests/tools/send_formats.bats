@@ -156,7 +156,7 @@ rabtap_message() { # BODY
 }
 
 @test "UTF-16 and UTF-32 are named, with a remedy that works" {
-	for encoding in UTF-16 UTF-16LE UTF-16BE UTF-32; do
+	for encoding in UTF-16 UTF-32; do
 		iconv -f UTF-8 -t "$encoding" clean >input
 		for option in -l -J '-D\r\n'; do
 			run -65 send -q "$q" "$option" -f input
@@ -164,12 +164,6 @@ rabtap_message() { # BODY
 		done
 		iconv -f "$encoding" -t UTF-8 input | send -q "$q" -J
 		has_clean
-	done
-	for encoding in UTF-16LE UTF-16BE; do
-		run -65 send -q "$q" -l < <(printf 'to – 東京\nb\n' | iconv -f UTF-8 -t "$encoding")
-		[[ $output == *"it is $encoding text"* ]]
-		run -65 send -q "$q" -J < <(printf '{"payload":"a"}' | iconv -f UTF-8 -t "$encoding")
-		[[ $output == *"it is $encoding text"* ]]
 	done
 	run -65 emit_log -l <input
 	run -65 work-publish -l -f input --follow=once
@@ -180,7 +174,7 @@ rabtap_message() { # BODY
 }
 
 @test "lines with NUL bytes are not taken for UTF-16" {
-	for text in 'A\0B\0C\0D\0' 'A\0B\0\1\n\0' 'A\0B\0\nC' '\0\n\0\0x' 'a\0\nb'; do
+	for text in 'A\0B\0\n\0' 'A\0B\0C\0D\0' 'A\0B\0\1\n\0' 'A\0B\0\nC' '\0\n\0\0x' 'a\0\nb'; do
 		printf '%b\n' "$text" >input
 		send -q "$q" -l -f input
 		receive -q "$q" --until-empty | cmp - input

@@ -263,33 +263,6 @@ skip_nuls(struct input *in)
 	}
 }
 
-/* Whether the two bytes are a Latin-1 character in UTF-16.  `low' is the index of the byte that is not NUL. */
-static bool
-is_utf16_latin(const char *unit, size_t low)
-{
-	return unit[low] != '\0' && unit[1 - low] == '\0';
-}
-
-/*
- * Whether the input's first two characters and its first newline are UTF-16 without a BOM.  Splitting such a text at
- * the newline's byte would garble every line.  JSON cannot have a NUL, so it needs no newline.
- */
-static bool
-begins_like_utf16(const struct input *in, size_t low)
-{
-	const char *start = in->buffer.data, *newline;
-	size_t len = in->buffer.len, offset;
-
-	if (len < 4 || !is_utf16_latin(start, low) || !is_utf16_latin(start + 2, low))
-		return false;
-	if (in->json)
-		return true;
-	if ((newline = memchr(start, '\n', len - len % 2)) == NULL)
-		return false;
-	offset = (size_t)(newline - start);
-	return offset % 2 == low && is_utf16_latin(newline - low, low);
-}
-
 /* Returns what is wrong with an input that begins with the buffered bytes, or NULL.  It never asks for more bytes. */
 static const char *
 problem_at_start(const struct input *in)
@@ -298,10 +271,6 @@ problem_at_start(const struct input *in)
 
 	if (problem != NULL || !in->text)
 		return problem;
-	if (begins_like_utf16(in, 0))
-		return ENCODING_PROBLEM("UTF-16LE");
-	if (begins_like_utf16(in, 1))
-		return ENCODING_PROBLEM("UTF-16BE");
 	return encoding_problem(in->buffer.data, in->buffer.len);
 }
 

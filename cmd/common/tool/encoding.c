@@ -5,6 +5,8 @@
 
 #include "tool/encoding.h"
 
+#define ENCODING_PROBLEM(name) "it is " name " text; save it as UTF-8, or convert it with 'iconv -f " name " -t UTF-8'"
+
 /* UTF-32 comes first: its little-endian BOM starts with that of UTF-16. */
 static const struct {
 	const char	*bom;

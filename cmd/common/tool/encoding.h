@@ -5,8 +5,6 @@
 
 #include <stddef.h>
 
-#define ENCODING_PROBLEM(name) "it is " name " text; save it as UTF-8, or convert it with 'iconv -f " name " -t UTF-8'"
-
 /* The length of the UTF-8 byte order mark that the text starts with: 3, or 0 if there is none. */
 size_t	encoding_bom_length(const void *text, size_t len);
 
