@@ -45,7 +45,9 @@ compile(const char *pattern)
 		tool_usage("cannot use the pattern of --multiline: it is empty");
 	if (strncmp(pattern, "/^", 2) == 0)	/* Fluentd's notation, which would match no line */
 		tool_usage("cannot use the pattern of --multiline: leave out the slashes around it");
-	code = pcre2_compile((PCRE2_SPTR)pattern, PCRE2_ZERO_TERMINATED, PCRE2_DOTALL, &error, &offset, NULL);
+	/* In UTF mode, PCRE2 could not test a line that has an invalid byte. */
+	code = pcre2_compile((PCRE2_SPTR)pattern, PCRE2_ZERO_TERMINATED, PCRE2_DOTALL | PCRE2_NEVER_UTF, &error,
+	    &offset, NULL);
 	if (code != NULL)
 		return code;
 	require_memory(error != PCRE2_ERROR_HEAP_FAILED);
