@@ -9,7 +9,6 @@
 
 #include <rmq.h>
 
-#include "connect/urls.h"
 #include "expect/junit.h"
 #include "expect/reports.h"
 #include "tool/escape.h"
@@ -31,7 +30,7 @@ const struct opt opt_reports[] = {
 	{ 0, "junit", "FILE", opt_string, &file, "write the result to FILE, as JUnit's XML", .replaces = true,
 	    .is_report = true },
 	{ 0, "name", "TEXT", opt_string, &name,
-	    "name of the test in the report (default: exchange, keys and command)" },
+	    "name of the test in the report (default: exchange, keys and program)" },
 	{ 0 }
 };
 
@@ -56,7 +55,7 @@ fail_for_memory(void)
 	tool_fail(EX_OSERR, "cannot write a report: out of memory");
 }
 
-/* "orders order.new: ./place-order 17" */
+/* "orders order.new: ./place-order".  The arguments are left out, because they may be secrets. */
 static char *
 describe(const struct expect *what)
 {
@@ -69,11 +68,10 @@ describe(const struct expect *what)
 	fputs(what->queue != NULL ? what->queue : what->exchange, to);
 	for (size_t i = 0; i < what->keys.count; i++)
 		fprintf(to, " %s", what->keys.items[i]);
-	for (char **word = what->command; *word != NULL; word++)
-		fprintf(to, "%s%s", word == what->command ? ": " : " ", *word);
+	if (what->command[0] != NULL)
+		fprintf(to, ": %s", what->command[0]);
 	if (fclose(to) == EOF || text == NULL)
 		fail_for_memory();
-	urls_hide_in_text(text);
 	return text;
 }
 

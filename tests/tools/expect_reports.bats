@@ -22,7 +22,7 @@ while_it_lasts=6
 @test "--tap: a whole one, or a line of a longer one" {
 	run -0 --separate-stderr expect --tap -e "$x" -r 'order.#' -- send -e "$x" -r order.new hello
 	[ "$output" = "1..1
-ok 1 - $x order.\\#: send -e $x -r order.new hello" ]
+ok 1 - $x order.\\#: send" ]
 	[ -z "$stderr" ]
 	run -1 --separate-stderr expect --tap=7 --name 'a \ b # TODO' -e "$x" -W "$while_it_lasts" --body a -- \
 		sh -c "echo not ok; send -e $x -r order.new b"
@@ -67,7 +67,7 @@ for e in list(tree.parse("report.xml").getroot().iter())[1:]:
 		<?xml version="1.0" encoding="UTF-8"?>
 		<testsuites>
 		<testsuite name="expect" tests="1" failures="0" errors="0" skipped="0" time="?">
-		<testcase classname="expect" name="$x: send -e $x -r a hello" time="?">
+		<testcase classname="expect" name="$x: send" time="?">
 		</testcase>
 		</testsuite>
 		</testsuites>
@@ -95,6 +95,13 @@ for e in list(tree.parse("report.xml").getroot().iter())[1:]:
 	shown=${shown//\?/$'\xef\xbf\xbd'}
 	[ "$(/usr/bin/python3 -c 'import sys, xml.etree.ElementTree as tree
 sys.stdout.buffer.write(tree.parse("report.xml").find(".//testcase").get("name").encode())')" = "$shown" ]
+}
+
+@test "a test's default name has none of the command's arguments" {
+	run -0 expect -W 60 -e "$x" --tap --junit report.xml -- env TOKEN=secret send -e "$x" -r a hello
+	[[ $output == *"ok 1 - $x: env" ]]
+	grep -q "name=\"$x: env\"" report.xml
+	run ! grep secret report.xml
 }
 
 @test "--junit: no report of before is left when nobody can log in" {

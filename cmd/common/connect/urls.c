@@ -149,13 +149,22 @@ cut(char *list, char *separator)
 	return *separator != '\0' ? end + 1 : NULL;
 }
 
+/* Whether the colon follows a user name, and is not in a path or before a port, as in "host:80/users/ann@example". */
+static bool
+begins_password(const char *authority, const char *colon)
+{
+	size_t digits = strspn(colon + 1, "0123456789");
+
+	return authority + strcspn(authority, "/\"") > colon && (digits == 0 || strspn(colon + 1 + digits, "/\"") == 0);
+}
+
 void
 urls_hide_in_text(char *text)
 {
 	static const char parameter[] = "password=";
 	char *end, *at, *secret;
 
-	for (; (text = strstr(text, "://")) != NULL; text = end) {
+	while ((text = strstr(text, "://")) != NULL) {
 		text += strlen("://");
 		end = text + strcspn(text, WHITE_SPACE);
 		for (at = end; at > text && *at != '@';)
@@ -164,7 +173,7 @@ urls_hide_in_text(char *text)
 			secret += strlen(parameter);
 			memset(secret, 'x', strcspn(secret, "&" WHITE_SPACE));
 		}
-		if ((secret = memchr(text, ':', (size_t)(at - text))) != NULL)
+		if ((secret = memchr(text, ':', (size_t)(at - text))) != NULL && begins_password(text, secret))
 			memset(secret + 1, 'x', (size_t)(at - secret - 1));
 	}
 }

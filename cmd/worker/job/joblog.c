@@ -13,6 +13,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "connect/urls.h"
 #include "tool/cmdline.h"
 #include "tool/date.h"
 #include "tool/escape.h"
@@ -23,6 +24,15 @@
 
 #define HEADER "Seq\tHost\tStarttime\tJobRuntime\tSend\tReceive\tExitval\tSignal\tCommand\n"
 
+/* Masks the passwords of URLs in place.  The text may be NULL. */
+static char *
+masked(char *text)
+{
+	if (text != NULL)
+		urls_hide_in_text(text);
+	return text;
+}
+
 /* The words of the command with blanks between; false: no memory. */
 static bool
 join(char *const *argv, bool quoted, struct rmq_buffer *text)
@@ -30,7 +40,7 @@ join(char *const *argv, bool quoted, struct rmq_buffer *text)
 	bool ok = true;
 
 	for (; ok && *argv != NULL; argv++) {
-		char *safe = escape_for(false, *argv, strlen(*argv));
+		char *safe = masked(escape_for(false, *argv, strlen(*argv)));
 		char *word = quoted && safe != NULL ? cmdline_quote(safe) : safe;
 
 		ok = word != NULL && (text->len == 0 || rmq_buffer_add(text, " ", 1)) &&
@@ -98,12 +108,22 @@ timestamp(int64_t ms)
 }
 
 static json_t *
+masked_value(const char *word)
+{
+	char *copy = masked(strdup(word));
+	json_t *value = copy != NULL ? value_text(copy) : NULL;
+
+	free(copy);
+	return value;
+}
+
+static json_t *
 words(char *const *argv)
 {
 	json_t *array = json_array();
 
 	for (; *argv != NULL; argv++)
-		if (json_array_append_new(array, value_text(*argv)) == -1) {
+		if (json_array_append_new(array, masked_value(*argv)) == -1) {
 			json_decref(array);
 			return NULL;
 		}
@@ -140,7 +160,7 @@ json_line(const struct joblog *log, const struct job_record *r)
 	    "received", r->received >= 0 ? json_integer(r->received) : json_null(),
 	    killed ? "signal" : "exit", r->result.code,
 	    "outcome", r->outcome, "command", words(r->argument != NULL ? r->argument->argv : log->argv),
-	    "argument", r->argument != NULL ? value_text(r->argument->text) : NULL);
+	    "argument", r->argument != NULL ? masked_value(r->argument->text) : NULL);
 	if (json != NULL && (r->batch.len == 0 || add_batch(json, &r->batch)))
 		line = json_dumps(json, JSON_COMPACT | JSON_REAL_PRECISION(15) |
 		    (log->terminal ? JSON_ENSURE_ASCII : 0));
