@@ -201,14 +201,16 @@ put_dump_line(struct output *out, const unsigned char *s, size_t len, size_t off
 static void
 put_dump(struct output *out, const unsigned char *s, size_t len, int indent)
 {
-	for (size_t at = 0; at < MIN(len, DUMPED_BYTES); at += DUMP_WIDTH) {
+	size_t shown = out->abbreviates ? MIN(len, DUMPED_BYTES) : len;
+
+	for (size_t at = 0; at < shown; at += DUMP_WIDTH) {
 		if (at > 0)
 			pretty_newline(out, indent);
 		put_dump_line(out, s + at, MIN(len - at, DUMP_WIDTH), at);
 	}
-	if (len > DUMPED_BYTES) {
+	if (len > shown) {
 		pretty_newline(out, indent);
-		pretty_printf(out, "... and %zu more", len - DUMPED_BYTES);
+		pretty_printf(out, "... and %zu more", len - shown);
 	}
 }
 
