@@ -20,26 +20,17 @@ wrapped() { typed "timeout 60 $1"; }                               # LINE
 unattended() { bash -c "$1"; }                                     # LINE
 ways=(typed scripted wrapped unattended)
 
-@test "a terminal shows the line that a late option probably meant" {
+@test "a late option has the same outcome with and without a terminal" {
 	for how in "${ways[@]}"; do
 		run -64 "$how" "rmq send -q $q hi --context staging"
 		[[ $output == *"'--context' is misplaced"* ]]
-		[[ $how == unattended || $output == *"you probably meant: rmq send -q $q --context staging hi"* ]]
-		run -0 "$how" "rmq send -q $q hi -v"
-		[[ $output == *"'-v' is not read as an option: options go before all other words"* ]]
+		send -q "$q" job
 		run -0 "$how" "worker -q $q -c 1 echo --jobs 2 >out"
-		[[ $how == unattended || $output == *"you probably meant: worker -q $q -c 1 --jobs 2 echo"* ]]
+		[[ $how == unattended || $output == *"'--jobs' is given to the command, not to worker"* ]]
 		[ "$(<out)" = '--jobs 2' ]
 	done
-	line="rmq send -q $q hi -v"
-	echo "$line" >sourced
-	typed "f() { $line; }; f && . ./sourced && bash -c 'true; $line' && (trap '$line' EXIT)"
-	echo "exec $line" >script
-	typed "$line && zsh -f script" zsh
-	typed "$line" fish
-	[ "$(receive -q "$q" --until-empty | uniq -c | xargs)" = '7 hi -v' ]
-	run -0 typed 'rmq send -u "$AMQP_URL" hi -v'
-	[[ $output == *'rmq send -u URL -v hi'* ]]
+	run -64 typed 'echo hi | rmq send -u "$AMQP_URL"'
+	[[ $output == *'rmq send -u URL -'* ]]
 	run -64 typed 'rmq send hi -u amqp://app:secret@127.0.0.1:1'
 	[[ $output != *secret* ]]
 }

@@ -110,17 +110,33 @@ check_table() {
 		remedy send -q A hi :: A: hi
 		remedy send -- hi -q A :: hello: hi -q A
 		slip 64 send -q A hi --password x :: '--password' is misplaced :: -
-		slip 64 new_task tar -c -l x :: '-l' is misplaced :: -
+		slip 64 new_task tar -c -l x :: '-c' is misplaced :: -
 		slip 64 rpc-call -W 1 hi -q A :: '-q' is misplaced :: -
-		slip 0 send -q A hi -p :: warning: '-p' is not read as an option :: A: hi -p
+		slip 64 send -q A {} -C application/json :: '-C' is misplaced :: -
+		remedy send -q A -C application/json {} :: A: {}
+		slip 64 send -q A hi -Hkey:secret :: '-H' is misplaced :: -
+		slip 64 send -q A hi --contnet-type=x :: '--contnet-type' is misplaced :: -
+		slip 64 send -q A hi -- -v :: '-v' is misplaced :: -
+		slip 64 rpc-call -W 1 -q A - -l :: '-l' is misplaced :: -
 		slip 0 send -q A failed: '--port=80 is busy' :: warning: '--port' is not read as an option :: A: failed: --port=80 is busy
 		like send -q A -- gzip -q f :: A: gzip -q f
 		like send -q A -b -q :: A: -q
-		like send -q A ls --color -R :: A: ls --color -R
+		like send -q A add -5 - -- --- '-x y' :: A: add -5 - -- --- -x y
 
 		given bound direct error
 		slip 64 emit_log_direct -e $x error hi --routing-key k :: '--routing-key' is misplaced :: -
 		slip 0 emit_log_direct -e $x error failed: tar -c -f x :: warning: '-f' is not read as an option :: A: failed: tar -c -f x
+		slip 0 emit_log_direct -e $x error rsync -l failed <<<unread :: warning: '-l' is not read as an option: options go before all other words :: A: rsync -l failed
+		slip 64 emit_log_direct -e $x error -l <<<piped :: '-l' is misplaced :: -
+		slip 64 emit_log_direct -e $x error -0 <<<piped :: '-0' is misplaced :: -
+		slip 64 emit_log_direct -e $x error -t backup -l <<<piped :: '-l' is misplaced :: -
+		slip 64 emit_log_direct -e $x error -lf app.log :: '-l' is misplaced :: -
+		slip 64 emit_log -e $x error -l <<<piped :: '-l' is misplaced :: -
+		remedy emit_log_direct -e $x -l error <<<piped :: A: piped
+		remedy emit_log_direct -e $x -- error -l :: A: -l
+		like emit_log_direct -e $x error -- disk full :: A: disk full
+		like emit_log_direct -e $x error -- -l -- -q :: A: -l -- -q
+		like emit_log_direct -e $x -- error -- disk full :: A: -- disk full
 		like emit_log_direct -e $x error failed: rm -r x :: A: failed: rm -r x
 		slip 64 emit_log_direct -e $x error $EMPTY :: nothing to send :: -
 

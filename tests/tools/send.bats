@@ -35,8 +35,9 @@ teardown() { end_spawned; }
 }
 
 @test "options end at the first operand, and at --" {
-	run -0 send -q rest word -p -v
-	[ "$(get_pika rest)" = "word -p -v" ]
+	run -64 send -q rest word -p -v
+	run -0 send -q rest word -5 -
+	[ "$(get_pika rest)" = "word -5 -" ]
 	run -0 send -q rest -- -l
 	[ "$(get_pika rest)" = "-l" ]
 }

@@ -39,7 +39,6 @@ setup() {
 	run -64 emit_log_topic -ibash
 	send -q "$q" -vb whole
 	[ "$(receive -q "$q" --until-empty)" = whole ]
-	[[ $(on_terminal "send -q $q error -bash --priority 1") == *"you probably meant: send -q $q --priority 1 error -bash"* ]]
 }
 
 @test "-b beside words or another source of input sends nothing" {

@@ -189,7 +189,7 @@ setup() {
 @test "a late --follow FILE is refused, and so is the reordered line, which lacks -f" {
 	echo line >app.log
 	run -64 typed 'emit_log_topic app.info -l --follow app.log'
-	[[ $output == *'you probably meant: emit_log_topic -l --follow app.info app.log'* ]]
+	[[ $output == *'is misplaced'* ]]
 	run -64 emit_log_topic -l --follow app.info app.log
 }
 

@@ -121,8 +121,8 @@ load ../broker
 		queue dump a|there is no command 'dump': use receive -q QUEUE --peek --until-empty -J > FILE
 		queue restore a|there is no command 'restore': use send -J --restore -q QUEUE -f FILE
 		queue requeue a|there is no command 'requeue': use move --to-origin QUEUE
-		queue purge a --filter b|purge takes all messages; use move --discard --filter b QUEUE
-		queue purge a --grep b|purge takes all messages; use move --discard --filter 'body~*b*' QUEUE
+		queue purge a --filter b|purge takes all messages; use move --discard in place of queue purge
+		queue purge a --grep b|purge takes all messages; use move --discard in place of queue purge
 		queue replay a|there is no command 'replay': use move --to-origin QUEUE
 		receive --reject|unknown option --reject: use worker -q QUEUE -c 1 --exit-map 1=reject -- false
 		receive --peek -H a=b|unknown option -H: use --filter NAME=VALUE

@@ -46,14 +46,14 @@ it must answer on descriptor 3, so start it without a wrapper that closes that, 
 	stops_behind -P 2 -- /usr/bin/python3 -c 'import subprocess; subprocess.run("./handler")'
 }
 
-@test "two messages that crash the handler at every start are set aside by the command that the error gives" {
+@test "two messages that crash the handler at every start are set aside by the options that the error gives" {
 	write_handler
 	put poison poison2 1 2
 	run -126 worker -q "$queue" --until-empty --resident -- bash -c 'exec ./handler'
-	advice=${output#*if these messages crash the handler instead, dead-letter them by running this once for each: }
-	advice=${advice%%$'\n'*}
-	[ "$advice" = "worker -q $queue --until-empty --resident --attempts 1 --max-jobs 1 -- bash -c 'exec ./handler'" ]
-	for _ in 1 2 too-many; do sh -c "$advice" || true; done
+	[[ $output == *'if these messages crash the handler instead, dead-letter them by running the worker once for each, with --attempts 1 --max-jobs 1 as its last options'* ]]
+	for _ in 1 2 too-many; do
+		worker -q "$queue" --until-empty --resident --attempts 1 --max-jobs 1 -- bash -c 'exec ./handler' || true
+	done
 	run -0 worker -q "$queue" --until-empty --resident ./handler
 	[ "$(receive -q "$queue.dead" --until-empty | sort | xargs)" = 'poison poison2' ]
 	[ "$(grep -vc poison seen)" -eq 2 ]

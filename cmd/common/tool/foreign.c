@@ -1,13 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /* See foreign.h. */
 
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
-#include "tool/cmdline.h"
 #include "tool/foreign.h"
-#include "tool/tool.h"
 
 #define CONNECTION \
 	{ 's', NULL, .ours = "use --server" }, \
@@ -63,25 +59,10 @@ static const struct opt deletion[] = {
 	{ 0 }
 };
 
-static char *selection;		/* the conditions that purge was given, each as " --filter EXPR" */
-
-/* The advice waits for the last condition, because one that it left out would let move delete more. */
-static const char *
-note_selection(const struct opt *o, char *arg)
-{
-	const char *filter = cmdline_filter(arg, strcmp(o->name, "grep") == 0);
-	char *earlier = selection;
-
-	if (asprintf(&selection, "%s --filter %s", earlier != NULL ? earlier : "", filter) == -1)
-		tool_fail(EX_OSERR, "out of memory");
-	free(earlier);
-	return NULL;
-}
-
 static const struct opt purge[] = {
 	CONNECTION,
-	{ 0, "filter|body-json", "EXPR", note_selection },
-	{ 0, "grep", "TEXT", note_selection },
+	{ 0, "filter|grep|body-json",
+	    .ours = "purge takes all messages; use move --discard in place of queue purge" },
 	{ 0 }
 };
 
@@ -115,11 +96,4 @@ foreign_options(const char *command)
 		if (strcmp(hints[i].command, command) == 0)
 			return hints[i].options;
 	return connection;
-}
-
-void
-foreign_refuse_selection(void)
-{
-	if (selection != NULL)
-		tool_usage("purge takes all messages; use move --discard%s QUEUE", selection);
 }

@@ -7,7 +7,5 @@
 
 /* Returns the table of options that `command', such as "queue declare", refuses with advice; never NULL. */
 const struct opt *foreign_options(const char *command);
-/* Call after parsing.  Exits with 64 if "queue purge" was given conditions, which its table only collects. */
-void	foreign_refuse_selection(void);
 
 #endif

@@ -2,7 +2,9 @@
 /*
  * misplaced - finds an option that stands after the first operand, where it is a word of the message or the command
  *
- * A program refuses one that is hardly ever meant as such a word, and warns of the others.  The search ends at "--".
+ * A message may have no word that looks like an option.  An emitter's alert and a command may: there a program refuses
+ * only those of its options that are hardly ever meant as such a word, warns of the others, and looks no further than
+ * "--".
  */
 #ifndef TOOL_MISPLACED_H
 #define TOOL_MISPLACED_H
