@@ -10,34 +10,13 @@
 
 #include "connect/token.h"
 
-/* The value of a digit of base64url, RFC 4648 section 5; -1: it is none. */
-static int
-digit(char c)
+/* A token has base64url without padding, RFC 4648 section 5.  `to' has room for `padded' bytes. */
+static void
+to_base64(const char *text, size_t len, char *to, size_t padded)
 {
-	static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-	const char *found = c != '\0' ? strchr(digits, c) : NULL;
-
-	return found != NULL ? (int)(found - digits) : -1;
-}
-
-/* Into as much room as the text has; false: it is something else. */
-static bool
-decode(const char *text, size_t len, char *to, size_t *n)
-{
-	unsigned bits = 0, held = 0;
-	int value;
-
-	for (*n = 0; len > 0; text++, len--) {
-		if ((value = digit(*text)) == -1)
-			return false;
-		held = held << 6 | (unsigned)value;
-		bits += 6;
-		if (bits >= 8) {
-			bits -= 8;
-			to[(*n)++] = (char)(held >> bits & 0xff);
-		}
-	}
-	return true;
+	memset(to, '=', padded);
+	for (size_t i = 0; i < len; i++)
+		to[i] = text[i] == '-' ? '+' : text[i] == '_' ? '/' : text[i];
 }
 
 /* Between the first and the second of two points. */
@@ -46,17 +25,19 @@ claims_of(const char *token)
 {
 	const char *begin = strchr(token, '.'), *end = begin != NULL ? strchr(begin + 1, '.') : NULL;
 	json_t *claims = NULL;
-	size_t size, n;
+	size_t len, padded, n;
 	char *text;
 
 	if (end == NULL || strchr(end + 1, '.') != NULL)
 		return NULL;
-	size = (size_t)(end - begin);
-	if ((text = calloc(1, size)) == NULL)
+	len = (size_t)(end - ++begin);
+	padded = (len + 3) / 4 * 4;
+	if ((text = calloc(2, padded + 1)) == NULL)
 		return NULL;
-	if (decode(begin + 1, size - 1, text, &n))
-		claims = json_loadb(text, n, 0, NULL);
-	explicit_bzero(text, size);
+	to_base64(begin, len, text, padded);
+	if (rmq_base64_decode((struct rmq_bytes){ padded, text }, (uint8_t *)text + padded, &n))
+		claims = json_loadb(text + padded, n, 0, NULL);
+	explicit_bzero(text, 2 * padded);
 	free(text);
 	return claims;
 }
