@@ -11,6 +11,32 @@
 
 #include "tool/disk.h"
 
+enum { CURRENT_OFFSET = -1 };
+
+size_t
+disk_write(int fd, const void *data, size_t len)
+{
+	return disk_write_at(fd, data, len, CURRENT_OFFSET);
+}
+
+size_t
+disk_write_at(int fd, const void *data, size_t len, off_t offset)
+{
+	size_t done = 0;
+
+	while (done < len) {
+		const char *rest = (const char *)data + done;
+		ssize_t n = offset == CURRENT_OFFSET ? write(fd, rest, len - done) :
+		    pwrite(fd, rest, len - done, offset + (off_t)done);
+
+		if (n > 0)
+			done += (size_t)n;
+		else if (n == -1 && errno != EINTR)
+			break;
+	}
+	return done;
+}
+
 /* EROFS is a failure: ext4 reports it after an error has made the file system read-only. */
 static enum disk_result
 classify(int returned)

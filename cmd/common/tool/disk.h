@@ -1,7 +1,13 @@
 /* SPDX-License-Identifier: MIT */
-/* disk - syncs and locks files, and classifies the result; errno is set unless that is DISK_DONE */
+/* disk - writes, syncs and locks files, and classifies the result; errno is set unless that is DISK_DONE */
 #ifndef TOOL_DISK_H
 #define TOOL_DISK_H
+
+#include <sys/types.h>
+
+/* These go on after a short write or a signal.  They return the bytes written; if that is too few, errno says why. */
+[[nodiscard]] size_t disk_write(int fd, const void *data, size_t len);
+[[nodiscard]] size_t disk_write_at(int fd, const void *data, size_t len, off_t offset);
 
 /* DISK_BUSY means that another process holds the lock.  A failed sync may have dropped the data, so never retry it. */
 enum disk_result { DISK_DONE, DISK_BUSY, DISK_UNSUPPORTED, DISK_FAILED };

@@ -80,18 +80,11 @@ set_owner(int fd, struct location at, enum owner owner)
 }
 
 static bool
-write_all(int fd, const char *text)
+write_text(int fd, const char *text)
 {
-	size_t left = strlen(text);
-	ssize_t n;
+	size_t len = strlen(text);
 
-	for (; left > 0; left -= (size_t)n, text += n)
-		if ((n = write(fd, text, left)) == -1) {
-			if (errno != EINTR)
-				return false;
-			n = 0;
-		}
-	return true;
+	return disk_write(fd, text, len) == len;
 }
 
 /* close(2) must not hide why. */
@@ -122,7 +115,7 @@ append_to(const char *path, const char *text)
 {
 	int fd = trust_open(path, O_WRONLY | O_APPEND, 0);
 
-	return written(fd, fd != -1 && write_all(fd, text));
+	return written(fd, fd != -1 && write_text(fd, text));
 }
 
 /* Restores the previous file's mode in spite of umask(2).  Where that is refused, any mode that is no wider will do. */
@@ -142,7 +135,7 @@ write_new(struct location at, const char *draft, const char *text, struct attrib
 	if (fd == -1 || (wanted.exact_mode && !restore_mode(fd, wanted.mode)))
 		return written(fd, false);
 	(void)set_owner(fd, at, wanted.owner);
-	return written(fd, write_all(fd, text) && disk_sync(fd) == DISK_DONE && disk_flush(fd));
+	return written(fd, write_text(fd, text) && disk_sync(fd) == DISK_DONE && disk_flush(fd));
 }
 
 void

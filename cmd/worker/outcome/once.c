@@ -157,16 +157,10 @@ undo_append(struct once *o, size_t written)
 static bool
 append(struct once *o)
 {
-	size_t done = 0;
-	ssize_t n;
+	size_t done = disk_write(o->fd, o->fresh.data, o->fresh.len);
 
-	while (done < o->fresh.len) {
-		n = write(o->fd, o->fresh.data + done, o->fresh.len - done);
-		if (n == -1 && errno != EINTR)
-			return undo_append(o, done);
-		if (n > 0)
-			done += (size_t)n;
-	}
+	if (done < o->fresh.len)
+		return undo_append(o, done);
 	return disk_sync_data(o->fd) == DISK_DONE;
 }
 
