@@ -110,7 +110,7 @@ expect_all() {
 	limits_classic || skip "this broker does not count basic.nack"
 	overfill --delivery-limit 1
 	run -75 bash -c 'ulimit -f 0; receive -q "$0" --peek -c 1 --delivery-limit 1 2>&1 | cat; exit "${PIPESTATUS[0]}"' "$q"
-	[[ $output == *"receive: cannot save a backup of 1 message in '$PWD/state/"*"': File too large"* ]]
+	[[ $output == *"receive: cannot save a backup of 1 message: File too large"* ]]
 }
 
 # Messages 1 to 5; the third closes each connection that gets it, on 4.3 by itself and otherwise through a proxy.

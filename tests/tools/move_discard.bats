@@ -96,7 +96,7 @@ undo() { eval "rmq send${lines[-1]#*: rmq send}"; }
 @test "a discard stops before it takes the last 5% of a disk, and each message is in the queue or in the backup" {
 	need_mounts
 	seq -f %-1000g 2000 | send -q "$q" -l
-	XDG_STATE_HOME=$PWD/disk run -74 on_small_disk size=1m 'move --discard "$1"; status=$?
+	XDG_STATE_HOME=$PWD/disk run -74 on_small_disk size=2m 'move --discard "$1"; status=$?
 		stat -f -c %a,%b disk >blocks; cp disk/rmq-tools/* saved; exit $status' "$q"
 	[ "${lines[0]}" = "move: cannot save a backup: a backup must leave 5% of its disk free; $without" ]
 	IFS=, read -r free all <blocks
@@ -106,17 +106,27 @@ undo() { eval "rmq send${lines[-1]#*: rmq send}"; }
 	bodies "$q" | sort -n | cmp - <(seq -f %-1000g 2000)
 }
 
-@test "on a nearly full disk, a discard deletes nothing and leaves no file, but may fill a file that is named" {
+@test "a small discard may use a disk's reserve, and so may a file that is named" {
 	need_mounts
 	seq 3 | send -q "$q" -l
 	XDG_STATE_HOME=$PWD/disk run -0 on_small_disk size=1m 'head -c 1000k /dev/zero >disk/full
-		move --discard "$1" 2>&1 | head -n 1; ls disk/rmq-tools; move --discard=disk/named "$1"' "$q"
-	[ "${lines[0]}" = "move: cannot save a backup: a backup must leave 5% of its disk free; $without" ]
-	[ "${lines[1]}" = "move: discarded 3 messages of queue '$q'" ]
+		move -c 2 --discard "$1" && move --discard=disk/named "$1"' "$q"
+	[[ ${lines[1]} == *" -f $PWD/disk/rmq-tools/discarded-"* ]]
+	[ "${lines[2]}" = "move: discarded 1 message of queue '$q'" ]
 }
 
-@test "a large disk keeps only its last GiB" {
-	send -q "$q" one
+@test "a discard stops if its backup is deleted" {
+	seq 1000 | send -q "$q" -l
+	spawn mover move --discard --rate 20 "$q"
+	await 60 eval 'rm state/rmq-tools/discarded-*'
+	expect_status 74 mover
+	grep -Fx "move: cannot save a backup: its file was deleted; $without" mover.err
+	run -1 grep undo mover.err
+}
+
+@test "a large disk keeps only its last GiB, and a discard that no folder takes deletes nothing" {
+	export HOME=$PWD TMPDIR=$PWD
+	head -c 1100k /dev/zero | tr '\0' x | send -q "$q" -
 	cat >free.c <<-'EOF'
 		#include <sys/statvfs.h>
 		#include <stdlib.h>
@@ -130,14 +140,15 @@ undo() { eval "rmq send${lines[-1]#*: rmq send}"; }
 	export ASAN_OPTIONS=$ASAN_OPTIONS:verify_asan_link_order=0
 	run -74 env LD_PRELOAD=./free.so FREE_MIB=1024 move --discard "$q"
 	[ "${lines[0]}" = "move: cannot save a backup: a backup must leave 1 GiB of its disk free; $without" ]
-	run -0 env LD_PRELOAD=./free.so FREE_MIB=1025 move --discard "$q"
+	[ -z "$(find . -name '*discarded-*')" ]
+	run -0 env LD_PRELOAD=./free.so FREE_MIB=1026 move --discard "$q"
 	[ "${lines[0]}" = "move: discarded 1 message of queue '$q'" ]
 }
 
 @test "a discard that can write no backup names the option that needs none" {
 	seq 500 | send -q "$q" -l
-	run -74 bash -c 'trap "" XFSZ; ulimit -f 8; move --discard "$0"' "$q"
-	[[ ${lines[0]} == "move: cannot write file '$PWD/state/rmq-tools/discarded-"*"': File too large; $without" ]]
+	HOME=$PWD run -74 bash -c 'trap "" XFSZ; ulimit -f 8; move --discard "$0"' "$q"
+	[ "${lines[0]}" = "move: cannot save a backup: File too large; $without" ]
 	undo
 	bodies "$q" | sort -n | cmp - <(seq 500)
 	need_mounts

@@ -13,7 +13,7 @@ teardown() { end_spawned; }
 setup() {
 	cd "$BATS_TEST_TMPDIR" || return
 	q=send_backup_$BATS_TEST_NUMBER
-	export XDG_STATE_HOME=$PWD/state
+	export XDG_STATE_HOME=$PWD/state HOME=$PWD/home
 	saved="saved the undelivered input in '$PWD/state/rmq-tools/unsent-"
 }
 
@@ -258,13 +258,31 @@ restores_same() { # OPTION...
 	has_no_backup
 }
 
-@test "a backup leaves the last twentieth of a disk free" {
+@test "a small backup may use a disk's reserve" {
 	need_mounts
-	seq 3 >input
+	seq 900 >input
 	run -0 on_small_disk size=1m 'head -c 1000k /dev/zero >disk/full
-		cat input | XDG_STATE_HOME=$PWD/disk send -r "$1" -l; echo $?; ls disk/rmq-tools' "$q"
-	[ "${lines[-3]}" = 'send: cannot save the undelivered input in a backup: a backup must leave 5% of its disk free' ]
-	[ "${lines[-1]}" = 67 ]
+		cat input | XDG_STATE_HOME=$PWD/disk send -r "$1" -l; cmp input disk/rmq-tools/*' "$q"
+	[[ $output == *"saved the undelivered input in '$PWD/disk/rmq-tools/unsent-"* ]]
+}
+
+@test "a backup that its disk cannot hold moves to the next folder, with its earlier records" {
+	need_mounts
+	seq -f %-100g 300 >input
+	run -0 on_small_disk size=8k 'cat input | XDG_STATE_HOME=$PWD/disk send -r "$1" -l; ls disk/rmq-tools >left' "$q"
+	[[ $output == *"saved the undelivered input in '$HOME/.local/state/rmq-tools/unsent-"* && $output != *'cannot save'* ]]
+	[ ! -s left ]
+	queue declare "$q"
+	restore send -r "$q" -l
+	receive -q "$q" --until-empty | cmp - input
+}
+
+@test "a large backup leaves the last twentieth of a disk free, and goes to the next folder" {
+	need_mounts
+	head -c 2000k /dev/zero >input
+	run -0 on_small_disk size=2m 'cat input | XDG_STATE_HOME=$PWD/disk send -r "$1" -; ls disk/rmq-tools >left' "$q"
+	[ ! -s left ]
+	cmp input home/.local/state/rmq-tools/unsent-*
 }
 
 @test "a backup in a temporary folder says so" {
