@@ -118,6 +118,32 @@ load exhausted
 	expect_numbers "$q" 1 40
 }
 
+# The filter selects the numbers below 100, and the rate lets only the first one go.
+@test "a move that is killed leaves backups of the dead letters that it has skipped and of those that wait" {
+	add_dead_letters "$q" 1 120
+	queue declare "$q.to"
+	spawn mover move --rate 1/h --filter 'body<100' "$q" "$q.to"
+	await 60 eval '[ "$(backed_up)" -ge 119 ]'
+	await_depth 60 1 "$q.to"
+	kill -KILL "$mover_pid"
+	await_consumers 60 0 "$q"
+	[ "$(backed_up)" -le 120 ]
+	for file in rmq-tools/*; do send -J --restore -q "$q.to" -f "$file"; done
+	receive -q "$q.to" --until-empty | sort -nu | diff - <(seq 120)
+}
+
+@test "a move's backup forgets the dead letters that it has moved, and is gone at its end" {
+	add_dead_letters "$q" 1 40
+	queue declare "$q.to"
+	spawn mover move "$q" "$q.to" --judge "sh -c 'grep -qx 36 && until [ -e go ]; do sleep 0.05; done; exit 0'"
+	await_depth 60 35 "$q.to"
+	await 60 eval '[ "$(backed_up)" -lt 10 ] && grep -qF "\"payload\":\"40\"" rmq-tools/*'
+	touch go
+	expect_status 0 mover
+	[[ ! -s mover.err && -z $(ls rmq-tools) ]]
+	expect_numbers "$q.to" 1 40
+}
+
 @test "a scan notices that a limit in bytes drops messages for its copies" {
 	width=200 add_dead_letters "$q" 1 40 '' --max-length-bytes 12000
 	run -75 receive --peek -q "$q"

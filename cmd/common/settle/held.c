@@ -83,3 +83,16 @@ held_each(const struct held_list *list, held_visitor *visit, void *arg)
 	TAILQ_FOREACH_SAFE(m, list, next, following)
 		visit(m, arg);
 }
+
+void
+held_each_after(const struct held_list *list, uint64_t tag, held_visitor *visit, void *arg)
+{
+	struct held_message *m, *first = NULL;
+
+	for (m = TAILQ_LAST(list, held_list); m != NULL && m->delivery.tag > tag; m = TAILQ_PREV(m, held_list, next))
+		first = m;
+	while ((m = first) != NULL) {
+		first = TAILQ_NEXT(m, next);
+		visit(m, arg);
+	}
+}

@@ -39,5 +39,6 @@ void	held_forget(struct held_message *m);	/* frees it, and cancels its copy; acc
 void	held_forget_all(struct held_list *list);
 /* The visitor may move or forget the message that it gets. */
 void	held_each(const struct held_list *list, held_visitor *visit, void *arg);
+void	held_each_after(const struct held_list *list, uint64_t tag, held_visitor *visit, void *arg);
 
 #endif

@@ -10,6 +10,7 @@
 #include "settle/recount.h"
 #include "settle/rescue.h"
 #include "settle/safeguard.h"
+#include "settle/transit.h"
 #include "tool/memory.h"
 #include "tool/plural.h"
 #include "tool/tool.h"
@@ -39,6 +40,7 @@ struct safeguard {
 	int64_t		 give_up_at;	/* on those counts */
 	struct rescue	*lost;		/* the exhausted messages of lost connections, by the consumer's number */
 	size_t		 nlost;
+	struct transit	 transit;
 	size_t		 largest;	/* body that was written ahead */
 	bool		 saw_exhausted;
 	bool		 is_counting;	/* safeguard_count_before() has begun on this connection */
@@ -53,7 +55,7 @@ safeguard_new(const struct browse_config *config, struct rmq *mq, const struct r
 
 	if (g == NULL)
 		tool_fail(EX_OSERR, "cannot keep a message: out of memory");
-	*g = (struct safeguard){ config, mq, browse, unsettled, *session };
+	*g = (struct safeguard){ config, mq, browse, unsettled, *session, .transit = { mq, unsettled } };
 	g->session.keep_trying = false;
 	for (unsigned i = 0; i < config->nqueues; i++)
 		g->risks[i].recount = (struct recount){ config->queues[i], i };
@@ -145,6 +147,8 @@ safeguard_sync(struct safeguard *g)
 		if (!rescue_commit(ahead) && ahead->failed)
 			rescue_remove(ahead);
 	}
+	if (g->saw_exhausted && g->config->nqueues > 0)
+		transit_sync(&g->transit);
 }
 
 bool
@@ -179,12 +183,15 @@ save_if_exhausted(struct held_message *m, void *safeguard)
 void
 safeguard_lost(struct safeguard *g)
 {
+	bool has_failed = false;
+
 	unsettled_each(g->unsettled, save_if_exhausted, g);
 	for (unsigned i = 0; i < MAX(g->nlost, g->config->nqueues); i++) {
 		struct rescue *lost = lost_of(g, i);
 		struct risk *r = i < g->config->nqueues ? &g->risks[i] : NULL;
 		bool is_replaced = rescue_commit(lost);
 
+		has_failed |= lost->failed;
 		if (is_replaced)
 			rescue_advise(lost, unsettled_notices(g->unsettled)->took);
 		if (r == NULL || r->messages == 0 || r->result != RECOUNT_PENDING)
@@ -194,6 +201,7 @@ safeguard_lost(struct safeguard *g)
 		else
 			dismiss(r);
 	}
+	transit_end(&g->transit, has_failed);
 }
 
 static const char *
@@ -401,6 +409,7 @@ safeguard_finish(struct safeguard *g)
 	bool in_doubt = finish_lost(g, took) || copies_errors(copies).not_copied;
 
 	safeguard_sync(g);
+	transit_end(&g->transit, copies_errors(copies).not_saved);
 	rmq_free(g->counter);
 	for (unsigned i = 0; i < g->config->nqueues; i++) {
 		struct risk *r = &g->risks[i];

@@ -11,6 +11,8 @@
  * The file is deleted when a count shows that nothing is missing (see recount.h), or when an exact backup replaces it:
  * that of the failed copies, or that of the exhausted messages of a lost connection.  The latter is deleted if they
  * come back.  A receiver that takes its messages browses no queue, and gets only that last kind of backup.
+ *
+ * The exhausted dead letters that a scan may yet take have a file of their own; see transit.h.
  */
 #ifndef SETTLE_SAFEGUARD_H
 #define SETTLE_SAFEGUARD_H
