@@ -189,6 +189,15 @@ load exhausted
 	{ cut -d ' ' -f 1 left; receive -q "$q" --until-empty; } | sort -n | diff - <(seq 500)
 }
 
+@test "a scan makes no further room after an overfull queue has refused its copies for good" {
+	add_dead_letters "$q.small" 1 3
+	add_dead_letters "$q.full" 1 100 '' --max-length 5 --overflow reject-publish
+	run -75 timeout --foreground -s KILL 60 receive --peek -c 8 -q "$q.small" -q "$q.full"
+	[ "$(depth "$q.full")" -ge 80 ]
+	expect_numbers "$q.small" 1 3
+	{ jq -r .payload rmq-tools/*; receive -q "$q.full" --until-empty; } | sort -n | diff - <(seq 100)
+}
+
 @test "a run whose backup stays exits with 75, although it has gone on after the lost connection" {
 	add_dead_letters "$q" 1 3
 	spawn taker receive -p 3 --rate 1/h -q "$q"

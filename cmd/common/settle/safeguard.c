@@ -339,7 +339,8 @@ safeguard_deadline(const struct safeguard *g)
 
 /*
  * A lost connection drops what is on its way, with no backup, so a scan at most doubles what it has put at risk.  At a
- * limit of 0, the copies would need copies.
+ * limit of 0, the copies would need copies.  Making room also takes a message from each other queue, so it would never
+ * end if the copies of those keep failing.
  */
 bool
 safeguard_may_take_all(const struct safeguard *g, unsigned consumer)
@@ -347,7 +348,8 @@ safeguard_may_take_all(const struct safeguard *g, unsigned consumer)
 	const struct risk *r = &g->risks[consumer];
 	const struct recount *c = &r->recount;
 
-	if (!g->saw_exhausted || wear_limit() <= 0 || !r->has_copies || 2 * c->unread > c->before)
+	if (!g->saw_exhausted || wear_limit() <= 0 || !r->has_copies || 2 * c->unread > c->before ||
+	    copies_errors(unsettled_copies(g->unsettled)).not_copied)
 		return false;
 	return c->before <= UINT16_MAX &&
 	    !memory_is_full(MEMORY_BACKLOG, (size_t)MIN(c->before * g->largest, SIZE_MAX));
