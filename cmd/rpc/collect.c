@@ -88,6 +88,15 @@ rpc_print_replies(struct rpc_run *run)
 		output_io(&run->out, 0);
 }
 
+/* A printed reply is an outcome even if it tells of a failure, so only a named file gets that line. */
+static bool
+needs_saving(const struct rpc_run *run, const struct request *r)
+{
+	bool has_outcome = r->state == REQUEST_FAILED && r->cookie <= run->out.settled;
+
+	return r->rejected && (run->rejects.name != NULL || !has_outcome);
+}
+
 void
 rpc_finish_requests(struct rpc_run *run, bool abandoned)
 {
@@ -96,7 +105,7 @@ rpc_finish_requests(struct rpc_run *run, bool abandoned)
 	while ((r = requests_next_done(&run->requests, run->out.settled, abandoned)) != NULL) {
 		if (run->requests.gapless)
 			rpc_pass_line(run, r);
-		else if (r->rejected)
+		else if (needs_saving(run, r))
 			rejects_write_piece(&run->rejects, (struct rmq_bytes){ r->len, r->line }, true);
 		if (r == run->next)
 			run->next = NULL;

@@ -184,7 +184,7 @@ reject_read_lines(struct rpc_run *run)
 
 	in->max_message = SIZE_MAX;
 	for (;;) {
-		if (run->rejects.name != NULL)
+		if (run->rejects.keeps)
 			input_complete_record(in, run->signal != 0);
 		if ((status = input_next(in, &line)) != INPUT_RECORD)
 			break;
@@ -209,4 +209,19 @@ rpc_reject_unsent(struct rpc_run *run)
 	if (fstat(run->in->fd, &st) == -1 || S_ISREG(st.st_mode))	/* Only a file system can fail to answer. */
 		return reject_rest_of_file(run);
 	return reject_read_lines(run);
+}
+
+/* The same command would fail at the same bad line, and its > would erase the replies so far. */
+void
+rpc_finish_backup(struct rpc_run *run)
+{
+	const char *first_step = "";
+	bool has_output = run->requests.succeeded + run->requests.failed > 0 && !run->out.escape && !run->out.appends;
+
+	if (run->requests.error == EX_DATAERR)
+		first_step = has_output ? "repair or remove each bad line in it, set this output aside, and then " :
+		    "repair or remove each bad line in it, and then ";
+	else if (has_output)
+		first_step = "set this output aside, and then ";
+	rejects_finish_backup(&run->rejects, run->in, first_step);
 }

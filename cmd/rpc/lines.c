@@ -345,10 +345,14 @@ check_output(const struct rpc_run *run)
 static void
 open_files(struct rpc_run *run)
 {
+	const struct call *what = run->target.what;
+
 	print_open(&run->out, &run->folder, run->requests.gapless, REPLIES_PER_SYNC);
 	if (run->requests.gapless)
 		output_guard(&run->out);
 	rejects_open(&run->rejects, lines_options.reject_file, run->in);
+	if (tool_is_pipe(run->in->fd))
+		rejects_use_backup(&run->rejects, what->queue != NULL ? what->queue : what->exchange);
 	check_output(run);
 }
 
@@ -385,6 +389,7 @@ finish(struct rpc_run *run)
 	if (rpc_mark_time(run) >= 0)
 		rpc_save_mark(run);
 	rpc_summarize(run, withheld, refused, input_remains, rpc_how_to_continue(run));
+	rpc_finish_backup(run);
 	reader_was_signalled = run->out.error == EPIPE && run->signal != 0;	/* Our own signal then ends the run. */
 	if (run->out.error != 0 && !reader_was_signalled)
 		requests_stop(&run->requests, rpc_output_failed(run));

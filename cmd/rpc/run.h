@@ -53,6 +53,7 @@ void	rpc_send_lines(struct rpc_run *run);
 void	rpc_undelivered(struct rpc_run *run, uint64_t number, int status, struct rmq_bytes why);
 void	rpc_refused(struct rpc_run *run, const struct rmq_event *e);	/* for RMQ_REFUSED */
 bool	rpc_reject_unsent(struct rpc_run *run);	/* returns whether any input was not sent */
+void	rpc_finish_backup(struct rpc_run *run);	/* names the backup of a pipe's lines, if there is one */
 
 /* collect.c */
 void	rpc_take_reply(struct rpc_run *run, const struct rmq_delivery *d);

@@ -12,6 +12,7 @@ setup() {
 	cd "$BATS_TEST_TMPDIR" || return
 	q=lines_$BATS_TEST_NUMBER
 	declare_queue "$q"
+	export XDG_STATE_HOME=$PWD/state
 }
 
 teardown() {
@@ -503,4 +504,40 @@ declare_bounded() { # LIMIT [ARGUMENT [TYPE]]
 		--reject-file f x|--reject-file needs -l
 		--idle-timeout 1 x|--idle-timeout needs -l, which sends a request for each line
 	END
+}
+
+# bats test_tags=core
+@test "the piped lines without a reply go into a backup, and its advice runs them" {
+	spawn server rpc-server -q "$q" -c 10 -- cat
+	exec 7< <(seq 300)
+	wait $!
+	spawn caller bash -c 'exec rpc-call -q "$0" -l <&7' "$q"
+	await_log '^10$' caller.out
+	kill -TERM "$caller_pid"
+	expect_status 143 caller
+	seq 11 300 | cmp - state/rmq-tools/unsent-"$q"-*
+	advice=$(sed -n 's/.*; to send it, set this output aside, and then repeat the command without its pipe, and add: //p' caller.err)
+	spawn server2 rpc-server -q "$q" -P 4 -- cat
+	eval 'rpc-call -q "$q" -l -W 60' "$advice" | cat caller.out - | cmp - <(seq 300)
+}
+
+@test "a piped line that is unroutable or too long is saved with the later ones" {
+	run -67 rpc-call -e amq.direct -r "$q" -l < <(echo 1)
+	[ "$(cat state/rmq-tools/*)" = 1 ]
+	rm state/rmq-tools/*
+	serve
+	run -65 rpc-call -q "$q" -l --max-message 3 < <(printf '1\nlong\n3\n')
+	[[ $output == *'; to send it, repair or remove each bad line in it, '* ]]
+	[ "$(cat state/rmq-tools/*)" = $'long\n3' ]
+}
+
+@test "there is no backup for lines with a reply, for a file, beside a reject file, or in a worker's job" {
+	serve
+	run -1 rpc-call -q "$q" -l < <(printf 'good\nbad\n')
+	echo 1 >input
+	run -67 rpc-call -e amq.direct -r "$q" -l <input
+	run -67 rpc-call -e amq.direct -r "$q" -l --reject-file /dev/null < <(echo 1)
+	send -q "$q.jobs" 1
+	worker -q "$q.jobs" -c 1 --pass-url -- sh -c 'echo 1 | rpc-call -e amq.direct -r none -l; [ $? = 67 ]'
+	[ ! -e state ]
 }
