@@ -64,6 +64,51 @@ pipeline() { bash -c "$1"'; exit "${PIPESTATUS[0]}"'; }
 	run -67 queue stat "$q"
 }
 
+# Cut the link while the trickle withholds all messages but the first.  The proxy closes the connection in place of the
+# last one, and the reader begins once the file `go' exists.
+receive_over_cut_link() { # OPTION...
+	spawn_proxy --poison 'job 60'
+	mkfifo fifo
+	spawn reader bash -c 'exec <fifo; until [ -e go ]; do sleep 0.02; done; exec cat'
+	spawn recv bash -c 'exec receive "$@" >fifo' - -q "$q" -u "$through$past$vhost" "$@"
+}
+
+# bats test_tags=timing
+@test "messages that waited for the reader at a lost connection are printed once" {
+	seq -f 'job %02g' 60 | send -l -q "$q"
+	receive_over_cut_link --until-empty
+	await_log reconnected recv.err
+	touch go
+	expect_status 0 recv
+	expect_status 0 reader
+	[ "$(<reader.out)" = "$(seq -f 'job %02g' 1; seq -f 'job %02g' 60)" ]
+}
+
+@test "withheld messages are printed if their queue has gone with the connection" {
+	local end
+	for end in --until-empty --idle-timeout=0.5; do
+		declare_queue "$q" '{}' '{"auto_delete": true}'
+		seq -f 'job %02g' 60 | send -l -q "$q"
+		receive_over_cut_link "$end"
+		await_log 'connecting again' recv.err
+		touch go
+		await_end "$reader_pid"
+		[ "$(head -n 59 reader.out)" = "$(seq -f 'job %02g' 59)" ]
+		end_spawned
+		rm go fifo proxy.out
+	done
+}
+
+@test "withheld messages are printed if a stream continues behind them" {
+	seq -f 'job %02g' 60 | send -l -q "$q" --queue-type stream
+	receive_over_cut_link --offset first --until-empty
+	await_log 'connecting again' recv.err
+	touch go
+	expect_status 0 recv
+	expect_status 0 reader
+	[ "$(<reader.out)" = "$(seq -f 'job %02g' 60)" ]
+}
+
 @test "a checkpoint does not pass unread messages" {
 	seq 100 | send -q "$q" -l --queue-type=stream
 	run -141 pipeline "receive -q $q --checkpoint state | { read; read; }"

@@ -38,6 +38,23 @@ marks_add(struct output *out, uint64_t cookie)
 	return true;
 }
 
+uint64_t
+marks_drop_after(struct output *out, uint64_t end)
+{
+	uint64_t with_cookie = 0;
+
+	for (; out->nmarks > 0; out->nmarks--) {
+		const struct output_mark *last = &out->marks[(out->first + out->nmarks - 1) & (out->room - 1)];
+
+		if (last->at <= end)
+			break;
+		with_cookie += last->cookie != 0;
+	}
+	out->record_start = end;
+	out->delimiter_end = 0;
+	return with_cookie;
+}
+
 void
 output_mark_delimiter(struct output *out)
 {

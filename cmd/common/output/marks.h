@@ -9,5 +9,7 @@
 bool	marks_add(struct output *out, uint64_t cookie);
 /* Removes the marks of messages that are now written or read, which can then be acked, after any fsync. */
 void	marks_advance(struct output *out);
+/* Forgets the records that end after this value of `added'.  Returns how many of them had a cookie. */
+uint64_t marks_drop_after(struct output *out, uint64_t end);
 
 #endif

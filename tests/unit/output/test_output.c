@@ -137,6 +137,47 @@ a_trickle_follows_the_reader_until_the_finish(void **state)
 	close_pipe(&out, fds);
 }
 
+/* The second record is large and lent, and so is the first if `first' is that large. */
+static void
+discard_behind(size_t first)
+{
+	static char large[20000];
+	struct output out;
+	char got[3 * sizeof large];
+	int fds[2];
+
+	open_pipe(&out, fds);
+	output_track_reader(&out, false);
+	output_trickle(&out);
+	output_lend(&out, large, first);
+	put(&out, "\n", 1);
+	output_lend(&out, large, sizeof large);
+	put(&out, "\n", 2);
+	put(&out, "three\n", 3);
+	output_hold(&out);
+	output_io(&out, 0);
+	assert_int_equal(read_some(fds[0], got, sizeof got), first + 1);
+	output_io(&out, 0);
+	assert_int_equal(output_unread(&out), 0);
+	assert_int_equal(output_discard(&out), 2);
+	assert_false(output_pending(&out));
+	put(&out, "four\n", 4);
+	output_io(&out, 0);
+	assert_int_equal(read_some(fds[0], got, sizeof got), 5);
+	assert_memory_equal(got, "four\n", 5);
+	output_io(&out, 0);
+	assert_int_equal(out.settled, 4);
+	close_pipe(&out, fds);
+}
+
+static void
+held_records_are_discarded_whole(void **state)
+{
+	(void)state;
+	discard_behind(3);
+	discard_behind(20000);
+}
+
 /* Offers one-line records to a reader that reads the first, and exits before the next can be written. */
 static bool
 reader_of_one_leaves_unread(unsigned records)
@@ -680,6 +721,7 @@ main(void)
 		cmocka_unit_test(a_pipe_settles_what_is_written),
 #ifdef __linux__
 		cmocka_unit_test(a_trickle_follows_the_reader_until_the_finish),
+		cmocka_unit_test(held_records_are_discarded_whole),
 		cmocka_unit_test(a_record_that_was_withheld_from_the_pipe_is_unread),
 #endif
 		cmocka_unit_test(cookie_zero_waits_for_nobody),
