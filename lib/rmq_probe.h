@@ -24,6 +24,8 @@ uint64_t	 rmq_look_at_queue(struct rmq *mq, const char *queue);
  * verifies that answer; rmq_verify_empty() also verifies "no messages" beside consumers, which a leader may still say
  * after it was cut off.  Unless the session consumes from the queue, this takes a basic.get: a message that arrives at
  * that moment is requeued.  Without the read permission, a prompt answer is believed.
+ * If the session is the queue's only consumer and lacks messages of earlier counts, both check whether a lagging
+ * replica has yet to deliver those.  The count then leaves them out, and rmq_window() reports `lags_since'.
  */
 uint64_t	 rmq_count_queue(struct rmq *mq, const char *queue);
 uint64_t	 rmq_verify_empty(struct rmq *mq, const char *queue);

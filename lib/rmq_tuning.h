@@ -25,8 +25,11 @@ struct rmq_window {
 	size_t		 owed;	/* deliveries that were unacknowledged on a lost connection, and have not come again */
 	bool		 may_owe;		/* the broker may not have noticed the lost connection yet */
 	bool		 owes_long;		/* a message that took too long to arrive is among those owed */
+	int64_t		 lags_since;		/* since when assigned messages are known to be late, or 0 */
 };
 struct rmq_window rmq_window(const struct rmq *mq, unsigned consumer);
+/* Tells the n-th rmq_consume() what the caller had counted in its queue before; see rmq_count_queue(). */
+void		 rmq_expect_messages(struct rmq *mq, unsigned consumer, uint32_t messages);
 /* Counts cancelled subscriptions with unacknowledged deliveries.  A quorum queue counts each of them as a consumer. */
 size_t		 rmq_cancelled_subscriptions(const struct rmq *mq, unsigned consumer);
 /* Makes rmq_window() report an active consumer as pending until the broker has read all that was sent so far. */

@@ -134,6 +134,21 @@ may_be_fed(const struct worker_queue *q, int64_t now)
 	return now - q->first.at < FIRST_SECOND_MS || q->delivered > q->first.messages || !q->copies.departures.alone;
 }
 
+static void
+check_supply(struct worker *w, struct worker_queue *q, const struct rmq_event *e, enum empty_verdict verdict)
+{
+	if (verdict == EMPTY_STALLED && !q->passed_over)
+		tool_warn("queue '%s' has %" PRIu32 " message%s but delivers none to this worker; another consumer is "
+		    "probably its single active consumer", q->name, e->messages, plural(e->messages));
+	q->passed_over |= verdict == EMPTY_STALLED;
+	if (verdict == EMPTY_UNKNOWN)
+		empty_warn_unknown(e, q->name);
+	if (verdict == EMPTY_LAGGING && w->shutdown.stage == STAGE_RUNNING) {
+		tool_warn(EMPTY_LAGS, q->name);
+		shutdown_request(&w->shutdown, SHUTDOWN_ERROR, EX_FEWER);
+	}
+}
+
 static struct finish_facts
 gather_facts(struct worker *w, unsigned i, const struct rmq_event *e)
 {
@@ -146,12 +161,7 @@ gather_facts(struct worker *w, unsigned i, const struct rmq_event *e)
 	bool retries = c->state == COPIES_ON && policy_longest_delay() > 0;
 	bool is_empty = verdict == EMPTY_YES || verdict == EMPTY_OWED;
 
-	if (verdict == EMPTY_STALLED && !q->passed_over)
-		tool_warn("queue '%s' has %" PRIu32 " message%s but delivers none to this worker; another consumer is "
-		    "probably its single active consumer", q->name, e->messages, plural(e->messages));
-	q->passed_over |= verdict == EMPTY_STALLED;
-	if (verdict == EMPTY_UNKNOWN)
-		empty_warn_unknown(e, q->name);
+	check_supply(w, q, e, verdict);
 	backlog_check_alone(w, i);
 	return (struct finish_facts){ .now = now, .quiet_ms = quiet_ms, .rounds = w->empty.rounds,
 	    .empty = is_empty && !w->input_open, .at_limit = counters_at_limit(&w->counters),

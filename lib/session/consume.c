@@ -191,6 +191,15 @@ rmq_window(const struct rmq *mq, unsigned consumer)
 	return window;
 }
 
+void
+rmq_expect_messages(struct rmq *mq, unsigned consumer, uint32_t messages)
+{
+	struct consumer *c = consumers_at(mq->consumers, consumer);
+
+	if (c != NULL)
+		consumer_expect(c, messages);
+}
+
 size_t
 rmq_cancelled_subscriptions(const struct rmq *mq, unsigned consumer)
 {

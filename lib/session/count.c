@@ -16,7 +16,7 @@ count_sent(struct rmq *mq, struct count *c)
 {
 	c->consumer = consumers_of_queue(mq->consumers, c->queue);
 	c->sent_at = rmq_now();
-	c->reported = false;
+	c->reported = c->repeat = false;
 	c->asked = INSPECT_NONE;
 }
 
@@ -102,6 +102,19 @@ decide_subscribed(struct rmq *mq, struct count *c)
 	}
 }
 
+/* A subscription that was replaced, and is still counted for its late messages, is no other consumer. */
+static enum rmq_count
+decide_consumed(const struct rmq *mq, struct count *c)
+{
+	consumer_expect(c->consumer, rmq_declared_length(mq, c->queue));
+	c->repeat = consumer_doubts_count(c->consumer, c->messages, c->consumers);
+	if (c->repeat)
+		return RMQ_COUNT_NONE;
+	if (consumer_window(c->consumer).lags_since != 0 && c->consumers > 1)
+		c->consumers--;
+	return RMQ_COUNT_EXACT;
+}
+
 /*
  * Verifies a count of zero messages, usually with basic.get.  That requeues a message that has just arrived, so it is
  * avoided where one is likely: after a timeout, and on a classic queue with consumers.  Without a leader it closes the
@@ -161,7 +174,7 @@ count_decide(struct rmq *mq, struct count *c)
 	if (c->proof == COUNT_AS_REPORTED)
 		return c->messages > 0 || c->consumers > 0 ? RMQ_COUNT_EXACT : RMQ_COUNT_UNKNOWN;
 	if (c->consumer != NULL)
-		return c->consumers > 0 ? RMQ_COUNT_EXACT : decide_subscribed(mq, c);
+		return c->consumers > 0 ? decide_consumed(mq, c) : decide_subscribed(mq, c);
 	if (c->messages > 0 && c->consumers == 0 && c->proof == COUNT_UNUSED_VERIFIED)
 		return c->type == RMQ_QUEUE_UNKNOWN ? ask(mq, c, INSPECT_TYPE) :
 		    c->type == RMQ_QUEUE_STREAM ? RMQ_COUNT_STREAM : RMQ_COUNT_EXACT;

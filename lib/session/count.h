@@ -7,6 +7,7 @@
  *
  * If this session consumes from the queue, a leader would have counted that consumer, so only the queue's type is in
  * question.  Otherwise basic.get decides, because a quorum queue answers it only after a majority has committed it.
+ * The consumer may also ask for another count, to learn what has become of messages; see consumer/shortfall.h.
  */
 #ifndef RMQ_COUNT_H
 #define RMQ_COUNT_H
@@ -28,6 +29,7 @@ struct count {
 	int64_t		 sent_at;
 	bool		 reported;		/* declare-ok has arrived */
 	bool		 slow;	/* the reply was so late that the broker may have timed out and sent zeros */
+	bool		 repeat;		/* count_decide() wants the request to be sent again */
 	enum inspect_request asked;
 	enum rmq_queue_type type, assumed_type;
 	uint32_t	 messages, consumers;

@@ -195,6 +195,8 @@ orders_inspected(struct rmq *mq)
 	for (struct order *o = mq->orders; o != NULL && o->count.reported; o = o->next) {
 		if (o->verdict == RMQ_COUNT_NONE)
 			o->verdict = count_decide(mq, &o->count);
+		if (o->count.repeat)
+			o->sent = o->count.reported = false;
 		if (o->verdict == RMQ_COUNT_NONE && o->count.asked == INSPECT_NONE)
 			break;
 	}

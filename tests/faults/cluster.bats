@@ -86,6 +86,27 @@ on_node() { # N PROGRAM ARG...
 	[ "$(on_node 2 queue stat -W 60 backlog)" = 'backlog 100 0' ]
 }
 
+# Suspend the replica of a quorum queue on node 3 until the file `go' exists.
+hold_replica() { # QUEUE
+	"$cluster" ctl 3 eval "{ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<\"/\">>, queue, <<\"$1\">>)),
+		{Name, _} = amqqueue:get_pid(Q),
+		sys:suspend(Name),
+		spawn(fun Wait() ->
+			case filelib:is_file(\"$PWD/go\") of true -> sys:resume(Name); _ -> timer:sleep(20), Wait() end
+		end)."
+}
+
+@test "receive waits for its node's replica, although the leader counts no message" {
+	on_node 1 queue declare --queue-type=quorum lagging
+	seq 10 | on_node 1 send -l -q lagging
+	hold_replica lagging
+	spawn reader "$cluster" enter receive -u "$("$cluster" url 3)" -q lagging --until-done
+	on_node 1 queue wait -W 60 --consumers 2 lagging # one is the replaced subscription
+	touch go
+	expect_status 0 reader
+	[ "$(<reader.out)" = "$(seq 10)" ]
+}
+
 # The broker can still lose a rare ack (see channel_leave), so one of the 120 may be missing.
 @test "a finished job does not run again, although its classic queue is on another node" {
 	on_node 1 queue declare --queue-type=classic remote

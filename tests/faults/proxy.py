@@ -12,6 +12,8 @@ usage: proxy.py                 one connection, and no other one after it
        proxy.py --poison TEXT   closes each connection, as a crash of the broker does, in place of a frame with this text
        proxy.py --reset TEXT    once, at a frame with this text: resets the client's side, and keeps the broker's open
        proxy.py --withhold TEXT drops each delivery whose body has this text, as a replica that lags would lack it
+       proxy.py --lag TEXT      a replica that catches up: holds back the deliveries from the first whose body has this
+                                text, until the broker has answered a cancel and then three counts; once per connection
        proxy.py --product NAME/VERSION  the broker reports these; an empty part is left out
        proxy.py --amqproxy SECS greets as AMQProxy, and sends heartbeats only after so long a silence of the client
        proxy.py --stall CLASS.METHOD[@N][:SECS]  of each connection: delays the client (2 s) when it says this for the
@@ -42,6 +44,7 @@ import urllib.parse
 METHOD, HEADER, HEARTBEAT = 1, 2, 8
 CONNECTION_OPEN_OK, CHANNEL_CLOSE, CONSUME_OK, DELIVER = (10, 41), (20, 40), (60, 21), (60, 60)
 CONNECTION_CLOSE = 10, 50
+CANCEL_OK = 60, 31
 QUEUE_DECLARE_OK, QUEUE_DELETE, ACK, REJECT, NACK = (50, 11), (50, 40), (60, 80), (60, 90), (60, 120)
 
 
@@ -195,10 +198,29 @@ class Withhold(Silence):
             self.content += frame
             if frame[0] == HEADER or (frame[0] == METHOD and struct.unpack_from(">HH", frame, 7) == DELIVER):
                 continue
-            if self.text not in frame:
-                passed += self.content
+            passed += self.choose(self.content, frame)
             self.content = b""
         return passed
+
+    def choose(self, frames, last):
+        return b"" if self.text in last else frames
+
+
+class Lag(Withhold):
+    def __init__(self, text):
+        super().__init__(text)
+        self.held, self.cancelled, self.counts_left = b"", False, 3
+
+    def choose(self, frames, last):
+        method = frames[0] == METHOD and struct.unpack_from(">HH", frames, 7)
+        if method == DELIVER and self.counts_left > 0 and (self.held or self.text in last):
+            self.held += frames
+            return b""
+        self.cancelled |= method == CANCEL_OK and bool(self.held)
+        self.counts_left -= self.cancelled and method == QUEUE_DECLARE_OK
+        if self.counts_left == 0:
+            frames, self.held = frames + self.held, b""
+        return frames
 
 
 class Product(Silence):
@@ -404,7 +426,7 @@ def connect(client, answers=bytes, requests=bytes):
 
 
 FILTERS = {"--delay": delay, "--silence": Silence, "--poison": Poison, "--reset": Reset, "--withhold": Withhold,
-           "--rate": Throttle, "--product": Product, "--late-confirms": LateConfirms}
+           "--lag": Lag, "--rate": Throttle, "--product": Product, "--late-confirms": LateConfirms}
 REQUEST_FILTERS = {"--stall": Stall, "--outage": Outage, "--ignore": Ignore, "--rate": Throttle}
 
 

@@ -68,6 +68,8 @@ empty_judge(struct empty *e, uint32_t *others, const struct rmq_event *count, st
 	measure_quiet(e, quiet_ms);
 	if (count->count == RMQ_COUNT_UNKNOWN)
 		return quiet_ms < EMPTY_STALL ? EMPTY_NO : EMPTY_UNKNOWN;
+	if (window.lags_since != 0)
+		return rmq_now() - window.lags_since < EMPTY_STALL ? EMPTY_NO : EMPTY_LAGGING;
 	if (window.owed == 0 && !window.may_owe) {
 		*others = count->others;
 	} else if (count->count == RMQ_COUNT_EXACT) {

@@ -3,8 +3,9 @@
  * empty - whether there is nothing left in some queues, by asking the broker
  *
  * A round asks for each queue.  Of what a queue had sent before it counted,
- * some may reach us after the answer; the round after that cannot overtake it.
- * So two rounds in a row must find nothing, and nothing may come between.
+ * some may reach us after the answer, and usually before the next one.  So two
+ * rounds in a row must find nothing, and nothing may come between.  A quorum
+ * queue's lagging replica can take much longer; see rmq_count_queue().
  *
  * Streams cannot be asked: what is read stays in them.  There, and where the
  * broker refuses to count, a time without messages decides.  It begins at an
@@ -33,6 +34,7 @@ enum empty_verdict {
 	EMPTY_NO,	/* or it is too early to say */
 	EMPTY_UNKNOWN,	/* the broker cannot count it, and nothing came for EMPTY_STALL */
 	EMPTY_STALLED,	/* it has messages, but none came for EMPTY_STALL */
+	EMPTY_LAGGING,	/* it has assigned messages to us, and none came for EMPTY_STALL */
 	EMPTY_OWED	/* it shows none, but a lost connection still holds some */
 };
 
@@ -64,6 +66,9 @@ enum empty_verdict empty_judge(struct empty *e, uint32_t *others, const struct r
 bool	empty_answered(struct empty *, bool nothing);	/* true: there is nothing left in any of them */
 
 void	empty_warn_unknown(const struct rmq_event *count, const char *queue);	/* once */
+/* The line for EMPTY_LAGGING, after which a program exits with 1. */
+#define EMPTY_LAGS "cannot tell whether queue '%s' is empty: messages that it had have not arrived; its replica on " \
+	"this node may be behind"
 /* For a program that stops at empty queues: whether a lost connection's messages may be held or gone. */
 bool	empty_is_owed(const struct empty *e, const struct link *link);
 void	empty_warn_owed(const struct empty *e, const struct link *link);	/* warns if that is so */
