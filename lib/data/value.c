@@ -139,12 +139,28 @@ value_is_finite(const amqp_field_value_t *v)
 	}
 }
 
+bool
+rmq_parse_bool(const char *text, bool *value)
+{
+	static const char *const words[] = { "no", "yes", "false", "true", "off", "on", "0", "1" };
+
+	for (size_t i = 0; i < sizeof words / sizeof *words; i++)
+		if (strcasecmp(text, words[i]) == 0) {
+			*value = i % 2 == 1;
+			return true;
+		}
+	return false;
+}
+
 static bool
 parse_bool(amqp_field_value_t *v, const char *text, struct rmq_error *e)
 {
-	v->value.boolean = strcmp(text, "true") == 0 || strcmp(text, "1") == 0;
-	if (v->value.boolean || strcmp(text, "false") == 0 || strcmp(text, "0") == 0)
+	bool value;
+
+	if (rmq_parse_bool(text, &value)) {
+		v->value.boolean = value;
 		return true;
+	}
 	return rmq_fail(e, RMQ_USAGE, 0, "'%s' is neither true nor false", text);
 }
 

@@ -177,6 +177,22 @@ configure() { # LINE...
 	[[ $output == *'--read-only=maybe: must be no or yes'* ]]
 }
 
+@test "a yes-or-no value has the usual synonyms, in any case" {
+	declare_queue "$q"
+	for word in yes True ON 1; do
+		configure '[look]' "url = $AMQP_URL" "read-only = $word"
+		run -77 send --context look -q "$q" "$word"
+		run -67 send -e amq.direct --require-route="$word" x
+	done
+	for word in NO false Off 0; do
+		configure read-only '[work]' "url = $AMQP_URL" "read-only = $word"
+		send --context work -q "$q" -H "flag:bool=$word" "$word"
+		send -e amq.direct --require-route="$word" x
+	done
+	[ "$(receive -q "$q" --until-empty -F '%s=%{flag} ')" = 'NO=false false=false Off=false 0=false ' ]
+	run -64 send --sasl=1 x
+}
+
 @test "a refused command starts no command and leaves a spool alone, but writes its report" {
 	configure '[look]' "url = $AMQP_URL" read-only 'password-command = touch ran'
 	run -77 send --context look --spool kept --report report -q "$q" new

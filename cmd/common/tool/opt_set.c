@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <rmq_data.h>
+
 #include "tool/opt.h"
 #include "tool/quantity.h"
 #include "tool/tool.h"
@@ -177,14 +179,18 @@ must_be(const char *const *choices)
 const char *
 opt_choice(const struct opt *o, char *arg)
 {
+	const char *word = arg;
+	bool yes;
 	int i;
 
 	if (arg == NULL) {
 		*(int *)o->to = (int)o->value;
 		return NULL;
 	}
+	if (rmq_parse_bool(arg, &yes))
+		word = yes ? "yes" : "no";
 	for (i = 0; o->choices[i] != NULL; i++)
-		if (strcmp(arg, o->choices[i]) == 0) {
+		if (strcmp(word, o->choices[i]) == 0) {
 			*(int *)o->to = i;
 			return NULL;
 		}
