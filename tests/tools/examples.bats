@@ -517,11 +517,10 @@ refuse_deletion() { # SECS
 	[ -n "$line" ]
 }
 
-@test "every example waits with --done before it deletes a queue" {
+@test "no example forces the deletion of a queue" {
 	find "$root/docs" "$root/README.md" -name '*.md' -exec awk '
-		/^```/ { inside = !inside; waited = 0 }
-		inside && /queue wait --done.*&&/ { waited = 1 }
-		inside && /queue delete/ && !waited { print FILENAME ": " $0; found = 1 }
+		/^```/ { inside = !inside }
+		inside && /queue delete.*--force/ { print FILENAME ": " $0; found = 1 }
 		END { exit found }' {} +
 }
 
