@@ -34,6 +34,8 @@ uint64_t	 rmq_verify_empty(struct rmq *mq, const char *queue);
  * gets no answer, the numbers are given as reported, and the event has a constant text that says so.
  */
 uint64_t	 rmq_count_consumers(struct rmq *mq, const char *queue);
+/* As rmq_count_queue(), but the answer for a queue without ready messages also has its `queue_type'. */
+uint64_t	 rmq_identify_queue(struct rmq *mq, const char *queue);
 /* Sets the queue type for the counts that are requested next, which spares them a probe that the broker would log. */
 void		 rmq_assume_queue_type(struct rmq *mq, enum rmq_queue_type type);
 /* These redeclare a queue or exchange that is known to exist, so that a refusal names the first differing property. */

@@ -178,6 +178,8 @@ count_decide(struct rmq *mq, struct count *c)
 	if (c->messages > 0 && c->consumers == 0 && c->proof == COUNT_UNUSED_VERIFIED)
 		return c->type == RMQ_QUEUE_UNKNOWN ? ask(mq, c, INSPECT_TYPE) :
 		    c->type == RMQ_QUEUE_STREAM ? RMQ_COUNT_STREAM : RMQ_COUNT_EXACT;
+	if (c->messages == 0 && c->proof == COUNT_IDENTIFIED && c->type == RMQ_QUEUE_UNKNOWN)
+		return ask(mq, c, INSPECT_TYPE);
 	if (c->messages > 0 || (c->consumers > 0 && c->proof != COUNT_ZERO_VERIFIED))
 		return RMQ_COUNT_EXACT;
 	return decide_zero(mq, c);

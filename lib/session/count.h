@@ -18,6 +18,7 @@
 enum count_proof {
 	COUNT_AS_REPORTED,	/* take the broker's numbers as they are: rmq_look_at_queue() */
 	COUNT_BLANK_VERIFIED,	/* verify "no messages and no consumers": rmq_count_queue() */
+	COUNT_IDENTIFIED,	/* also learn the type of a queue without messages: rmq_identify_queue() */
 	COUNT_UNUSED_VERIFIED,	/* also verify "no consumers" beside messages: rmq_count_consumers() */
 	COUNT_ZERO_VERIFIED	/* also verify "no messages" beside consumers: rmq_verify_empty() */
 };

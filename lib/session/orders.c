@@ -165,6 +165,7 @@ answer_count(struct rmq *mq)
 	const struct count *c = &mq->orders->count;
 	struct rmq_event ev = { .count = mq->orders->verdict, .messages = c->messages, .consumers = c->consumers };
 
+	ev.queue_type = c->type;
 	ev.others = c->consumers - (c->consumer != NULL && c->consumers > 0);
 	if (ev.count == RMQ_COUNT_UNKNOWN)
 		ev.text = rmq_bytes(NO_LEADER);
@@ -329,6 +330,12 @@ uint64_t
 rmq_count_consumers(struct rmq *mq, const char *queue)
 {
 	return give_count(mq, queue, COUNT_UNUSED_VERIFIED);
+}
+
+uint64_t
+rmq_identify_queue(struct rmq *mq, const char *queue)
+{
+	return give_count(mq, queue, COUNT_IDENTIFIED);
 }
 
 void
