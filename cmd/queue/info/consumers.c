@@ -143,9 +143,8 @@ count_unlisted(const json_t *report, const json_t *row, size_t listed, double re
 	return remainder;
 }
 
-/* Whether every sample had messages that were neither ready nor unacked, and their number never fell. */
-static bool
-keeps_holding(const json_t *row)
+bool
+info_keeps_holding(const json_t *row)
 {
 	double newer = INFINITY;
 
@@ -181,7 +180,7 @@ add_history(json_t *report, const json_t *row, bool has_counters)
 	text_set(report, "recent_redeliveries", row_count_json(increase(counters, "redeliver_details", 2, 0)));
 	text_set(report, "recent_acks", row_count_json(increase(counters, "ack_details", 2, 0)));
 	text_set(report, "stalled", is_stalled(counters, lasting));
-	text_set(report, "held_persists", json_boolean(keeps_holding(row)));
+	text_set(report, "held_persists", json_boolean(info_keeps_holding(row)));
 	return lasting;
 }
 

@@ -112,12 +112,30 @@ count(const json_t *rows, const json_t *report, struct order_session *s)
 	return sum;
 }
 
+/* Returns the names of the timers that keep due messages. */
+static json_t *
+find_jams(const json_t *rows)
+{
+	json_t *names = text_check(json_array());
+	const json_t *row;
+	size_t i;
+
+	json_array_foreach(rows, i, row)
+		if (has_prefix(row, PAUSE_DELAYS) && !is_destination(row) &&
+		    info_keeps_holding(objects_queue(text_member(row, "name"))))
+			text_append(names, json_string(text_member(row, "name")));
+	return names;
+}
+
 void
 info_add_delayed_sends(json_t *report, struct order_session *s, bool has_api)
 {
 	json_t *rows = has_api ? lookup_containing("queues", PAUSE_DELAYS) : json_null();
 	struct bounds sum = count(rows, report, s);
+	const char *name = text_member(report, "queue");
+	bool is_affected = sum.max != 0 || strncmp(name, PAUSE_DELAYS, strlen(PAUSE_DELAYS)) == 0;
 
+	text_set(report, "jammed_timers", json_is_array(rows) ? find_jams(is_affected ? rows : NULL) : json_null());
 	text_set(report, "delayed_sends", row_count_json(sum.min == sum.max ? sum.max : ROW_UNKNOWN));
 	text_set(report, "delayed_sends_min", row_count_json(sum.min));
 	text_set(report, "delayed_sends_max", row_count_json(sum.max));

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "management/text.h"
+#include "message/pause.h"
 #include "queue/info/findings.h"
 #include "queue/info/report.h"
 #include "queue/row.h"
@@ -25,6 +26,23 @@ check_alarms(json_t *report)
 	return json_is_array(alarms);
 }
 
+/* A stuck message cannot be read, so its destination is unknown, and only a binding for every key can free it. */
+static void
+check_timers(json_t *report)
+{
+	const char *timer = json_string_value(json_array_get(json_object_get(report, "jammed_timers"), 0));
+	json_t *finding;
+
+	if (timer == NULL)
+		return;
+	finding = findings_add(report, FINDING_NOW, "delay_timer_jammed", "Queue '%s' cannot hand on delayed messages "
+	    "that are due, which can hold up all later ones. That happens if their destination's " PAUSE_DELAYS "* "
+	    "queue was deleted. A queue that is bound as follows gets them within three minutes, and a copy of every "
+	    "other due message until you unbind it.", timer);
+	text_set(finding, "command",
+	    json_string("rmq queue declare delay-orphans && rmq queue bind delay-orphans " PAUSE_DELAYS "due '#'"));
+}
+
 /*
  * Reports delayed messages and stuck dead letters.  The broker's count of dead letters includes those that are just on
  * their way to a working target, so it alone proves no problem.
@@ -42,6 +60,7 @@ check_held(json_t *report)
 	if (dead > 0 && stuck)
 		findings_add(report, FINDING_NOW, "dead_letters_waiting",
 		    "Dead letters are waiting until their target accepts them (%.0f).", dead);
+	check_timers(report);
 	return findings_check_delay_queues(report) && delayed >= 0 && (dead == 0 || (dead > 0 && stuck)) &&
 	    delayed + dead >= row_number(report, "held");
 }

@@ -38,11 +38,16 @@ void	 info_add_bindings(json_t *report, const json_t *row);
 void	 info_add_dead_letters(json_t *report, bool unbound);
 /* Whether the dead letters of a queue with the settings of `source' reach this one through a single exchange. */
 enum matching info_dead_letters_into(const json_t *source, const json_t *report);
-/* Sets "delayed_sends" and its bounds, "delayed_sends_min" and "delayed_sends_max"; needs the bindings. */
+/*
+ * Sets "delayed_sends" and its bounds, "delayed_sends_min" and "delayed_sends_max"; needs the bindings.  Also sets
+ * "jammed_timers", the names of the timer queues on their way that cannot hand on their due messages.
+ */
 void	 info_add_delayed_sends(json_t *report, struct order_session *s, bool has_api);
 
 /* Sets the members about consumers.  `live' says that the report's "unacked" is current, not a sample. */
 void	 info_add_consumers(json_t *report, const json_t *row, bool live);
+/* Whether every sample had messages that were neither ready nor unacked, and their number never fell. */
+bool	 info_keeps_holding(const json_t *row);
 /* Whether each consumer in a row's "consumer_details" has a channel, which an AMQP 1.0 consumer lacks. */
 bool	 info_all_have_channels(const json_t *all);
 /* Returns a command line that shows why the messages in this retry queue failed. */
