@@ -47,7 +47,7 @@ class Broker:
 
     def end(self):
         self.delay(0)
-        self.queue("delete", QUEUE, check=False)
+        self.queue("delete", "--force", QUEUE, check=False)
         script("down")
         self.state.cleanup()
 
@@ -83,7 +83,7 @@ class Broker:
                               env={**os.environ, "AMQP_URL": self.near}).stdout
 
     def empty_queue(self, kind="classic"):
-        self.queue("delete", QUEUE)
+        self.queue("delete", "--force", QUEUE)
         self.queue("declare", "--queue-type", kind, QUEUE)
 
     def fill_queue(self, count, size, kind="classic"):

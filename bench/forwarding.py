@@ -32,7 +32,7 @@ def compare(bench: Any, cases: list[Case], turns: int) -> list[list[Any]]:
         with open(path("jobs"), "w") as file:
             file.write(f"{'x' * 100}\n" * case.messages)
         bench.broker.empty_queue()
-        bench.broker.queue("delete", TARGET)
+        bench.broker.queue("delete", "--force", TARGET)
         bench.broker.queue("declare", "--queue-type", "classic", TARGET)
         run(Case("fill", bench.tool(f"work-publish -l -q {QUEUE}"), stdin=path("jobs")), bench.timed)
 
@@ -56,6 +56,6 @@ def forward(bench: Any) -> str:
     try:
         cells = [row for pair in pairs for row in compare(bench, pair, turns)]
     finally:
-        bench.broker.queue("delete", TARGET, check=False)
+        bench.broker.queue("delete", "--force", TARGET, check=False)
     head = ["a stage, bodies of 100 bytes", "jobs", "a second", "x", "CPU us each"]
     return f"{table(head, cells)}{bench.note(turns)}"

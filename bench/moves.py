@@ -72,7 +72,7 @@ def compare(bench: Any, kind: str, count: int, turns: int) -> list[list[Any]]:
             bench.broker.queue("declare", "--queue-type", kind, TARGET)
             rate = by_shovel(bench, count) if name == "Shovel" else by_move(bench, count, name != "move")
             rows[name].append({"rate": rate})
-            bench.broker.queue("delete", TARGET)
+            bench.broker.queue("delete", "--force", TARGET)
     return [[f"{name}, {kind} queues", count, median(row, "rate"), ratio(row, rows["Shovel"], "rate")]
             for name, row in rows.items()]
 
@@ -98,7 +98,7 @@ def time_copies(bench: Any, count: int, restore: bool, distinct: bool) -> float:
     start = time.monotonic()
     subprocess.run(command, check=True)
     seconds = time.monotonic() - start
-    bench.broker.queue("delete", TARGET)
+    bench.broker.queue("delete", "--force", TARGET)
     return seconds
 
 

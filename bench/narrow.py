@@ -91,12 +91,12 @@ def narrow(bench: Any) -> str:
     count = bench.rounds(3)
 
     def row(sender: Sender) -> list[object]:
-        bench.broker.queue("delete", sender.queue)
+        bench.broker.queue("delete", "--force", sender.queue)
         bench.broker.queue("declare", sender.queue)
         try:
             return [sender.name, *map(statistics.median, zip(*(measure(bench, sender) for _ in range(count))))]
         finally:
-            bench.broker.queue("delete", sender.queue)
+            bench.broker.queue("delete", "--force", sender.queue)
 
     with ThreadPoolExecutor(len(senders)) as pool:  # The links set the pace, so the rows do not disturb each other.
         rows = list(pool.map(row, senders))

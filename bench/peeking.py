@@ -39,7 +39,8 @@ def compare(bench: Any, kind: str, few: int, turns: int) -> list[list[Any]]:
         bench.broker.queue("declare", TARGET)
 
     cases = [until_requeued(bench, command, count) for command in COMMANDS for count in (few, 10 * few)]
-    rows = rounds(cases, turns, bench.timed, fill, lambda *_: bench.broker.queue("delete", TARGET), warm=False)
+    rows = rounds(cases, turns, bench.timed, fill, lambda *_: bench.broker.queue("delete", "--force", TARGET),
+                  warm=False)
     pairs = {command: (rows[f"{command} {few}"], rows[f"{command} {10 * few}"]) for command in COMMANDS}
     return [[f"{command}, {kind}", median(short, "wall"), median(long, "wall"), ratio(long, short, "wall")]
             for command, (short, long) in pairs.items()]
@@ -68,7 +69,7 @@ def count_all(bench: Any, kind: str, count: int, broker_pid: int) -> list[Any]:
     row = counting.result()
     if row["failed"]:
         raise SystemExit(f"{kind}: {last_error()}")
-    bench.broker.queue("delete", "-W", str(10 * PATIENCE), QUEUE)  # behind the requeueing
+    bench.broker.queue("delete", "--force", "-W", str(10 * PATIENCE), QUEUE)  # behind the requeueing
     return [kind, row["rss"], round(before), round(peak)]
 
 

@@ -42,7 +42,7 @@ def chosen(bench: Any) -> list[str]:
 
 def declare(bench: Any, kind: str) -> None:
     bench.broker.empty_queue(kind)
-    bench.broker.queue("delete", NEXT)
+    bench.broker.queue("delete", "--force", NEXT)
     bench.broker.queue("declare", "--queue-type", kind, NEXT)
 
 
@@ -81,7 +81,7 @@ def short(bench: Any) -> str:
                 cells.setdefault((name, name), []).append(number(1e3 * median(runs[name], "wall"), 1))
                 for peer in peers:
                     cells.setdefault((name, f"{peer}, x"), []).append(number(ratio(runs[peer], runs[name], "wall"), 1))
-    bench.broker.queue("delete", NEXT)
+    bench.broker.queue("delete", "--force", NEXT)
     head = ["ms", *(f"{kind} {count:,}" if count == SIZES[0] else f"{count:,}" for kind in KINDS for count in SIZES)]
     return f"{table(head, [[label, *row] for (_, label), row in cells.items()])}{bench.note(turns)}"
 
@@ -96,5 +96,5 @@ def steps(bench: Any) -> str:
                      for count in MANY_SIZES]
             factor, smaller, larger = max((a[1] / b[1], a, b) for a, b in pairwise(times))
             rows.append([f"{name}, {kind}", *smaller, *larger, factor])
-    bench.broker.queue("delete", NEXT)
+    bench.broker.queue("delete", "--force", NEXT)
     return f"{table(['the worst step', 'messages', 'ms', 'next size', 'ms', 'x'], rows)}{bench.note(turns)}"

@@ -32,7 +32,7 @@ def peak_mib(bench: Any, name: str, size: int, count: int) -> int:
     bench.broker.queue("declare", TARGET)
     row = run(Case(name, shlex.join(["bash", "-o", "pipefail", "-c", bench.tool(words)]), stdin=lines(count, size),
                    env={"HANDLER": bench.peer("answer")}), bench.timed)
-    bench.broker.queue("delete", TARGET)
+    bench.broker.queue("delete", "--force", TARGET)
     if row["failed"]:
         raise SystemExit(f"{name}: {last_error()}")
     return int(math.ceil(row["rss"] + in_files * size / 2**20))

@@ -27,7 +27,7 @@ static const struct commands commands = {
 		    order_binding_options, queue_bind, .stripped = 2 },
 		{ "unbind", "QUEUE EXCHANGE [KEY]", 2, 3, "remove a binding",
 		    order_binding_options, queue_unbind, .stripped = 2 },
-		{ "delete", "NAME", 1, 1, "delete a queue and its messages",
+		{ "delete", "NAME", 1, 1, "delete a queue if it is empty",
 		    queue_delete_options, queue_delete, .stripped = 1 },
 		{ "purge", "NAME", 1, 1, "drop all ready messages; print how many", NULL, queue_purge },
 		{ "list", "[GLOB]", 0, 1, "list queues with backlog and rates",

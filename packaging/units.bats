@@ -37,7 +37,7 @@ teardown() {
 	rm -rf /etc/rmq-{worker,follow,collect}/* /etc/systemd/system/{,*/}rmq-* /var/{lib,log}/{,private/}rmq-* \
 		/etc/systemd/system/spool.* /etc/default/spool /var/spool/outgoing /usr/sbin/policy-rc.d /run/go
 	systemctl daemon-reload
-	for queue in pictures archive; do [ ! -x /usr/bin/rmq ] || rmq queue delete "$queue"; done
+	for queue in pictures archive; do [ ! -x /usr/bin/rmq ] || rmq queue delete --force "$queue"; done
 }
 
 is_rebooting() { [ -e /srv/check/rebooting ]; }

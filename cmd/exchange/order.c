@@ -38,7 +38,7 @@ delete_exchange(struct order_session *s, const char *name)
 		if (!order_answer(s, &e))
 			return order_unanswered(s, "delete", name, EX_UNAVAILABLE);
 		if (e.code == REPLY_NOT_FOUND)
-			return order_refuse_pattern(s, name, false, if_unused);
+			return order_refuse_pattern(s, name, if_unused ? " --if-unused" : "");
 	}
 	rmq_delete_exchange(s->mq, name, if_unused);
 	return order_done(s, "delete", name);

@@ -96,7 +96,7 @@ start_classic_queue() {
 	exec 5>lines
 	echo before >&5
 	queue wait --messages 1 "$q"
-	queue delete "$q"
+	queue delete --force "$q"
 	echo after >&5
 	exec 5>&-
 	expect_status 67 sender

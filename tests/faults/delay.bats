@@ -54,3 +54,23 @@ teardown() {
 	queue declare gone
 	[ "$(receive -q gone -c 1 --timeout 60)" = waits ]
 }
+
+@test "queue info names a timer that orphans have jammed, and its command frees them" {
+	need_control ctl management
+	AMQP_MANAGEMENT_URL=$("$broker" management-url)
+	export AMQP_MANAGEMENT_URL no_proxy='*'
+	jam() {
+		queue info -J bystander | jq -er '.findings[] | select(.code == "delay_timer_jammed").command' || ! sleep 1
+	}
+	send -q bystander --delay 1 early
+	[ "$(receive -q bystander -c 1 --timeout 60)" = early ]
+	run -1 jam
+	{ await 60 queue stat rmq-delay.queue.lost rmq-delay.1s >&2 &&
+		queue delete --force rmq-delay.queue.lost && seq 40; } | send -l -q lost --delay 1
+	await 120 jam
+	send -q bystander --delay 1 late
+	sh -c "$(jam)"
+	[ "$(receive -q bystander -c 1 --timeout 60)" = late ]
+	await_depth 60 41 delay-orphans
+	queue delete --force delay-orphans
+}

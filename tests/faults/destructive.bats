@@ -40,7 +40,7 @@ fails() { ! "$@" 2>/dev/null; }
 
 @test "queue delete spares a newer queue" {
 	send -q "$q" old
-	lose_reply 50.41 queue delete "$q"
+	lose_reply 50.41 queue delete --force "$q"
 	await 30 fails queue stat "$q"
 	send -q "$q" new
 	cut_connection 'the queue was deleted'

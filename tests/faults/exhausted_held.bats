@@ -150,7 +150,7 @@ load exhausted
 	[[ $output == *"queue '$q' has only "*" of 40 messages left: unless the others have expired or were consumed, a limit in bytes has dropped them for the copies, which are larger; raise that limit first"* ]]
 	[ "$(backed_up)" -eq 40 ]
 	receive -q "$q" --until-empty >left
-	queue delete "$q"
+	queue delete --force "$q"
 	queue declare --queue-type quorum "$q"
 	follow_advice "$output"
 	expect_numbers "$q" 1 40

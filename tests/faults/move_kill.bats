@@ -27,8 +27,8 @@ try() { # TYPE OPTION...
 	local n=30000 twice
 	[ -z "${RMQ_SOAK:-}" ] || n=100000
 	cd "$BATS_TEST_TMPDIR" || return
-	queue delete source
-	queue delete target
+	queue delete --force source
+	queue delete --force target
 	queue declare --queue-type="$1" source
 	queue declare --queue-type="$1" target
 	shift

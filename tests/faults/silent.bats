@@ -121,7 +121,7 @@ late='no answer from 127.0.0.1:*: timed out'
 		50.21 | 69 | 4 | queue bind -W 1 $q amq.fanout | queue bind: $late
 		50.51 | 75 | 4 | queue unbind -W 1 $q amq.fanout | queue unbind: cannot unbind queue '$q': no answer within 1 s
 		50.31 | 75 | 4 | queue purge -W 1 $q | queue purge: cannot purge queue '$q': no answer within 1 s
-		50.41 | 75 | 4 | queue delete -W 1 $q.to | queue delete: cannot delete queue '$q.to': no answer within 1 s
+		50.41 | 75 | 4 | queue delete --force -W 1 $q.to | queue delete: cannot delete queue '$q.to': no answer within 1 s
 	EOS
 }
 

@@ -117,7 +117,7 @@ SCENES = [
           BROKEN),
     Scene("queue purge: half of the count", ["queue", "purge", "q"],
           says_at(wire.PURGE, wire.method(wire.PURGE_OK, b"\1")), 76, BROKEN),
-    Scene("queue delete: the channel is closed", ["queue", "delete", "q"],
+    Scene("queue delete: the channel is closed", ["queue", "delete", "--force", "q"],
           refuses(406, "PRECONDITION_FAILED - in use", wire.DELETE), 78, "in use$"),
     Scene("queue wait: silence", ["queue", "wait", "--ready", "--timeout", "2"], silent, 69, "."),
     Scene("queue wait --empty: never", ["queue", "wait", "--empty", "--timeout", "2", "q"],

@@ -50,7 +50,8 @@ check() {
 	check <<-'EOF'
 		0 queue stat classic quorum stream; queue check classic; queue wait --ready quorum
 		0 receive -q classic --until-empty; receive -q quorum --until-empty
-		0 queue stat classic quorum; queue wait --empty quorum; queue purge new; queue delete new
+		0 queue stat classic quorum; queue wait --empty quorum; queue purge new; queue delete --force new
+		7 queue declare new; queue delete --management-url none new
 		0 send -q classic --delay 1 x; receive -q classic -c 1
 		0 mkdir -p saved; spool flush saved
 	EOF

@@ -47,7 +47,7 @@ worker: created queue '$name.b'" ]
 	[ -z "$output" ]
 	run -0 worker --idle-timeout 100ms cat
 	[ -z "$output" ]
-	queue delete task_queue
+	queue delete --force task_queue
 }
 
 @test "emit-log and receive-logs report a new exchange, and still check its type" {

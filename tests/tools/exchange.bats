@@ -164,5 +164,5 @@ listen() { # QUEUE EXCHANGE [KEY]
 	queue declare "$x"
 	queue bind --arg x-match=any --arg a=1 --arg b=2 "$x" amq.headers
 	send -e amq.headers -H a=1 x
-	queue delete "$x"
+	queue delete --force "$x"
 }

@@ -113,7 +113,7 @@ listen() { # OPTION...
 	run -67 expect -q "$q" --none -- touch ran
 	queue declare "$q"
 	listen -q "$q" -W 60 --none
-	queue delete "$q"
+	queue delete --force "$q"
 	expect_status 75 e
 }
 

@@ -313,7 +313,7 @@ assert os.read(0, 2) == b"1\n"' <pipe
 
 @test "queue delete: an unanswered request is not repeated, and is status 75" {
 	withhold 50.41
-	spawn it queue delete -u "$failover" "$q"
+	spawn it queue delete --force -u "$failover" "$q"
 	await 60 fails depth "$q"
 	send -q "$q" new
 	cut_connection

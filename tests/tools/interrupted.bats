@@ -42,7 +42,7 @@ leaves_doubt() { # SIGNAL EFFECT
 	withhold_reply 50.31 queue purge "$q"
 	await_depth 10 0 "$q"
 	leaves_doubt TERM 'the queue was purged'
-	withhold_reply 50.41 queue delete "$q"
+	withhold_reply 50.41 queue delete --force "$q"
 	await 10 fails queue stat "$q"
 	leaves_doubt INT 'the queue was deleted'
 	exchange declare "$q" fanout

@@ -200,7 +200,7 @@ spawn_sender() { # COMMAND...
 	echo one >&7
 	await 30 grep -q one r.out w.out
 	await_consumers 10 2 "$queue"
-	queue delete "$queue"
+	queue delete --force "$queue"
 	echo two >&7
 	for name in r w s; do await_log 'cannot find queue.*NOT_FOUND' $name.err; done
 	queue declare --queue-type quorum "$queue"

@@ -136,7 +136,7 @@ for i in range(1, 1201):
 	[[ $output =~ $denied ]]
 	run -0 queue info 'kept[1]'
 	[[ $(tr -s ' \n' ' ' <<<"$output") =~ $denied ]]
-	queue delete 'kept[1]'
+	queue delete --force 'kept[1]'
 	delete_guest rmq-test-outsider
 }
 
@@ -157,7 +157,7 @@ for i in range(1, 1201):
 	await_log '^draining  *50 .*▅.*[0-9]s$' live.out
 	queue purge draining
 	await_log '▁.* empty$' live.out
-	queue delete draining
+	queue delete --force draining
 	expect_status 67 live
 }
 

@@ -74,7 +74,7 @@ ready_is() { # COUNT ARG...
 	seq 500 | send -l --vhost / -q "$name"
 	await 60 ready_is 500 --vhost / "$name*"
 	run -0 exchange list --vhost / "$name*"
-	queue delete --vhost / "$name"
+	queue delete --force --vhost / "$name"
 	exchange delete --vhost / "$name"
 	[ "$(tr '\t' , <<<"$output")" = "$name,direct,durable,queue,$name,key-/," ]
 }
@@ -85,7 +85,7 @@ ready_is() { # COUNT ARG...
 	queue declare --queue-type classic "$name*"
 	send --vhost / -q "$name" x
 	run queue check --vhost / --max-unacked 0 "$name"
-	queue delete --vhost / "$name"
+	queue delete --force --vhost / "$name"
 	[[ $output == "QUEUE OK - $name: ready 1, consumers 0, unacked 0 | "* ]]
 	queue declare "$name.other"
 	[ "$(queue stat "$name*")" = "$name* 0 0" ]

@@ -96,7 +96,7 @@ says() { [[ $output == *"move: "*"$1"* ]]; } # TEXT
 	queue declare "$q.origin" --dead-letter-exchange '' --dead-letter-routing-key "$q" --message-ttl 0
 	send -q "$q.origin" --message-id m1 one
 	await_depth 60 1 "$q"
-	queue delete "$q.origin"
+	queue delete --force "$q.origin"
 	run -67 move --retry-time 0 --to-origin "$q"
 	says "(message 'm1', sent to queue '$q.origin')"
 	addressed "$t" nobody 1 2

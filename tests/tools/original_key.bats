@@ -115,7 +115,7 @@ has_key() { # QUEUE KEY
 	dies
 	reject "$q.gone"
 	await_depth 30 2 "$dlq"
-	queue delete "$q.gone"
+	queue delete --force "$q.gone"
 	run -67 move --to-origin "$dlq"
 	[ "$(depth "$q")" = 1 ]
 	run -0 move --dry-run --to-origin "$dlq"
@@ -203,7 +203,7 @@ has_key() { # QUEUE KEY
 	move --to-origin "$dlq"
 	peer exchange "$q.rmq-return" fanout '{"passive": true}'
 	peer exchange "$q.rmq-return" fanout '{"durable": true, "auto_delete": true}'
-	queue delete "$q"
+	queue delete --force "$q"
 	run -1 peer exchange "$q.rmq-return" fanout '{"passive": true}'
 }
 

@@ -39,7 +39,7 @@ ways=(typed scripted wrapped unattended)
 	fill "$q" 4
 	for how in "${ways[@]}"; do run -64 "$how" "rmq worker -q $q -c 1"; done
 	[ "$(depth "$q")" -eq 4 ]
-	run -0 typed 'queue delete task_queue; new_task First message; worker -c 1'
+	run -0 typed 'queue delete --force task_queue; new_task First message; worker -c 1'
 	[[ $output == *'[x] Done'* && $output != *warning* ]]
 }
 
@@ -176,9 +176,9 @@ ways=(typed scripted wrapped unattended)
 	need_control management
 	for name in "$q" "$q a" "$q b"; do declare_queue "$name"; done
 	run -67 typed "queue delete '$q *'"
-	line=${output##*; to delete every match, run both of these commands: }
-	[ "$line" = "rmq queue list 'PATTERN' | cut -f 1 | xargs -r -d '\n' -n 1 rmq queue delete --" ]
-	AMQP_MANAGEMENT_URL=$("$broker" management-url) typed "${line/PATTERN/$q *}"
+	line=${output##*; to delete every match, run: }
+	[ "$line" = "rmq queue list '$q *' | cut -f 1 | xargs -r -d '\n' -n 1 rmq queue delete --" ]
+	AMQP_MANAGEMENT_URL=$("$broker" management-url) typed "$line"
 	for name in "$q a" "$q b"; do run -67 queue stat "$name"; done
 	queue stat "$q"
 }

@@ -16,7 +16,7 @@ setup() {
 
 @test "delete reports lost messages and a missing queue, on a terminal only" {
 	seq 2 | send -l -q "$q"
-	run -0 on_terminal "queue delete $q"
+	run -0 on_terminal "queue delete --force $q"
 	[ "$output" = "queue delete: deleted queue '$q' and its 2 messages" ]
 	run -0 on_terminal "queue delete $q"
 	[ "$output" = "queue delete: nothing was deleted: there is no queue '$q'" ]

@@ -75,7 +75,7 @@ outlasts_retries() { # FAILURES JOB-SECS WORKER-OPTION...
 	spawn_terminal waiter "queue wait --done $q"
 	await_log 'waiting: the retry queue for 1m still has 1 message; no consumer' waiter.out 30
 	fill "$q.delay.2m" 2 --queue-type classic
-	queue delete "$q.delay.1m"
+	queue delete --force "$q.delay.1m"
 	await_log 'waiting: the retry queue for 2m still has 2 messages' waiter.out 30
 	queue purge "$q.delay.2m"
 	expect_status 0 waiter 30

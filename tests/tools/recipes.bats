@@ -501,7 +501,6 @@ has_backlog() { # QUEUE
 	send -q tmp.a kept
 	queue declare tmp.b
 	await 60 sh -c 'test "$(queue list "tmp.*" | wc -l)" = 2'
-	replace '-W 10' '-W 1'
 	run ! sh recipe
 	[ "$(drain tmp.a)" = kept ]
 }

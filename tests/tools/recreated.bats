@@ -22,7 +22,7 @@ teardown() { end_spawned; }
 		spawn r receive -q "$queue"
 		spawn w worker -q "$queue" true
 		await_consumers 10 2 "$queue"
-		queue delete "$queue"
+		queue delete --force "$queue"
 		expect_status 67 r
 		expect_status 67 w
 	done
@@ -33,12 +33,12 @@ teardown() { end_spawned; }
 	queue declare "$queue"
 	spawn r receive --keep-trying -q "$queue"
 	await_consumers 10 1 "$queue"
-	queue delete "$queue"
+	queue delete --force "$queue"
 	await_log NOT_FOUND r.err
 	put one
 	await_log one r.out
 	disconnect
-	queue delete "$queue"
+	queue delete --force "$queue"
 	kill -CONT "$r_pid"
 	await 30 depth "$queue"
 }
@@ -52,7 +52,7 @@ teardown() { end_spawned; }
 	kill -TERM "$c_pid"
 	expect_status 0 c
 	disconnect
-	queue delete "$queue"
+	queue delete --force "$queue"
 	kill -CONT "$r_pid"
 	await 30 sh -c '[ "$(grep -c NOT_FOUND r.err)" = 2 ]'
 	run -67 queue stat "$queue"
@@ -72,7 +72,7 @@ read_stream() { # OPTION...
 }
 
 reads_new_stream() { # LENGTH
-	queue delete "$queue"
+	queue delete --force "$queue"
 	queue declare --queue-type stream "$queue"
 	seq "$1" | send -l -q "$queue"
 	kill -CONT "$r_pid"

@@ -333,12 +333,12 @@ check_table() {
 	END
 }
 
-@test "delete refuses a pattern, and a queue whose messages a client may hold" {
+@test "delete refuses a pattern, and a queue with messages, even if a client may hold them" {
 	check_table <<-'END'
 		given queue declare $q.1 && exchange declare $x.1 topic
-		slip 67 queue delete "$q.*" :: there is none, and delete takes no pattern; to delete every match, run both of these commands: rmq queue list 'PATTERN' | cut -f 1 | xargs -r -d '\n' -n 1 rmq queue delete -- :: -
-		slip 67 exchange delete "$x.*" :: rmq exchange list 'PATTERN' | cut -f 1 | xargs -r -d '\n' -n 1 rmq exchange delete -- :: -
-		slip 67 queue delete --if-empty --if-unused "$q.*" :: rmq queue delete --if-empty --if-unused -- :: -
+		slip 67 queue delete "$q.*" :: there is none, and delete takes no pattern; to delete every match, run: rmq queue list ' :: -
+		slip 67 exchange delete "$x.*" :: .*' | cut -f 1 | xargs -r -d '\n' -n 1 rmq exchange delete -- :: -
+		slip 67 queue delete --force --if-unused "$q.*" :: rmq queue delete --force --if-unused -- :: -
 		slip 67 exchange delete --if-unused "$x.*" :: rmq exchange delete --if-unused -- :: -
 		slip 64 queue delete --if-empty "$EMPTY" :: a queue needs a name :: -
 		like queue declare "$q.*" && queue delete "$q.*" && depth $q.1 :: 0
@@ -347,10 +347,15 @@ check_table() {
 		slip 64 sandbox --prune 6M :: needs a unit :: -
 		slip 64 sandbox --prune 6h -- $EMPTY :: there is no command after -- :: -
 
+		given queue declare $q && send -q $q kept
+		slip 78 queue delete $q :: it holds 1 message; --force deletes it with its messages :: -
+		remedy queue delete --force $q && ! depth $q 2>/dev/null :: -
+		like receive -q $q -c 1 && queue delete $q && ! depth $q 2>/dev/null :: kept
+
 		given hold
-		slip 78 queue delete --if-empty --management-url http://127.0.0.1:1 $q :: its consumers may hold messages, and the management API gave no current count; stop them first :: -
-		slip 78 queue delete --if-empty --management-url nonsense $q :: its consumers may hold messages :: -
-		remedy rm running && kill $holder_pid && await_consumers 30 0 $q && queue delete --if-empty --management-url nonsense $q && ! depth $q 2>/dev/null :: -
+		slip 78 queue delete --management-url http://127.0.0.1:1 $q :: its consumers may hold messages, and the management API gave no current count; stop them first :: -
+		slip 78 queue delete --management-url nonsense $q :: its consumers may hold messages :: -
+		remedy rm running && kill $holder_pid && await_consumers 30 0 $q && queue delete --management-url nonsense $q && ! depth $q 2>/dev/null :: -
 	END
 }
 
@@ -360,8 +365,8 @@ check_table() {
 	export AMQP_MANAGEMENT_URL no_proxy='*'
 	check_table <<-'END'
 		given hold
-		slip 78 queue delete --if-empty $q :: a client holds 1 of its messages; wait for that with 'queue wait --done' :: -
-		remedy rm running && queue wait --done -W 60 $q && queue delete --if-empty $q && ! depth $q 2>/dev/null :: -
+		slip 78 queue delete $q :: a client holds 1 of its messages; wait for that with 'queue wait --done' :: -
+		remedy rm running && queue wait --done -W 60 $q && queue delete $q && ! depth $q 2>/dev/null :: -
 
 		given queue declare $q.1 && exchange declare $x.1 topic
 		remedy rmq queue list "$q.*" | cut -f 1 | xargs -r -d '\n' -n 1 rmq queue delete -- && ! depth $q.1 2>/dev/null :: -

@@ -143,7 +143,7 @@ no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 	await_depth 30 1 "$s"
 
 	queue purge "$s"
-	queue delete "$q"
+	queue delete --force "$q"
 	queue declare "$q" --dead-letter-exchange '' --dead-letter-routing-key "$s"
 	queue bind "$q" amq.direct "$q.1"
 	send -e amq.direct -r "$q.1" --expiration 0 1
@@ -185,7 +185,7 @@ no_exchange() { ! peer exchange "$x" fanout '{"passive": true}' 2>/dev/null; }
 	send_distinct_keys 2000
 	spawn again move --rate 100 "$s" "$q"
 	queue wait --messages 1 "$q"
-	queue delete "$q"
+	queue delete --force "$q"
 	expect_status 67 again
 }
 
@@ -240,7 +240,7 @@ add_alternate() {
 	queue bind "$q" amq.direct "$q.1"
 	seq 3 | send -l -e amq.direct -r "$q.1"
 	await_depth 30 3 "$s"
-	queue delete "$q"
+	queue delete --force "$q"
 	exchange declare --durable --auto-delete "$x" fanout
 	queue bind "$q.swallowed" "$x"
 	run -67 move --to-origin "$s"

@@ -128,7 +128,7 @@ loads_shop() {
 	queue declare invoices
 	queue bind invoices orders order.new
 	./get "definitions/$VHOST" >definitions.json
-	queue delete invoices
+	queue delete --force invoices
 	exchange delete orders
 	sed -n '/^rmq sandbox --definitions/,/place-order/p' "$tests/../docs/recipes.md" >recipe
 	cat >place-order <<-'END'

@@ -46,7 +46,7 @@ restores_same() { # OPTION...
 	"${command[@]}" <input
 	bodies "$q" | cmp - restored
 	[ -s restored ]
-	queue delete "$q"
+	queue delete --force "$q"
 }
 
 # bats test_tags=core
@@ -58,7 +58,7 @@ restores_same() { # OPTION...
 	[[ ${lines[-2]} == "send: $saved$q-"* && $output != *secret* && $output != *unread* ]]
 	[ "$(stat -c %a state/rmq-tools state/rmq-tools/*)" = $'700\n600' ]
 	receive -q "$q" --until-empty >received
-	queue delete "$q"
+	queue delete --force "$q"
 	restore "${command[@]}"
 	receive -q "$q" --until-empty | sort -n - received | cmp - input
 }

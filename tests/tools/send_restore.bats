@@ -49,7 +49,7 @@ back_up() {
 
 @test "a missing queue is 67, and --queue chooses another" {
 	back_up
-	queue delete "$q.mail"
+	queue delete --force "$q.mail"
 	run -67 send -J --restore -f backup
 	send -J --restore -q "$q.new" -f backup
 	[ "$(get_pika "$q.new" 3)" = "$(seq 3)" ]

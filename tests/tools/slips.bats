@@ -190,6 +190,6 @@ two_messages() {
 		receive-logs -e amq.fanout -q high,low --until-empty|$warning
 		worker -q high -q low --until-empty true|
 		send -q high,low x|
-		queue delete high,low|
+		queue delete --force high,low|
 	END
 }

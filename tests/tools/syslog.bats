@@ -12,7 +12,7 @@ setup() { cd "$BATS_TEST_TMPDIR" || return; }
 listen() { # NAME KEY...
 	"$1" -q seen --until-empty "${@:2}"
 }
-teardown() { queue delete seen; }
+teardown() { queue delete --force seen; }
 
 seen() { # N FORMAT
 	receive -q seen -c "$1" --timeout 30 -F "$2\n"

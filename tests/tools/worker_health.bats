@@ -555,7 +555,7 @@ pause_worker() { # OPTION...
 	pause_worker
 	await_log 'would otherwise expire' w.err
 	await_consumers 60 1 "$queue"
-	queue delete "$queue"
+	queue delete --force "$queue"
 	sleeps "$w_pid"
 	queue declare --queue-type quorum --arg x-expires=700000 "$queue"
 	await_consumers 60 1 "$queue"

@@ -21,6 +21,9 @@
 #define PAUSE_TO_QUEUE PAUSE_DELAYS "queue."	/* these two begin the name of a destination's own queue */
 #define PAUSE_TO_EXCHANGE PAUSE_DELAYS "exchange."
 
+/* The longest time that a queue can have is 2^32 ms, which is more than 2^22 s. */
+enum { PAUSE_TIMERS = 23 };
+
 struct pause {
 	const char	*queue;
 	int64_t		 ms;

@@ -15,6 +15,9 @@
 
 #include "message/name.h"
 
+/* The worker's default delays that have a queue, in ms. */
+#define RETRY_NAME_DEFAULT_DELAYS 5000, 30000, 300000
+
 enum { RETRY_NAME_DEAD = -1 };	/* passed in place of a delay, selects the name QUEUE.dead */
 
 /* Writes the name of the retry queue for this work queue and delay.  Returns false if it would be too long. */

@@ -48,8 +48,11 @@ bool	order_count(struct order_session *s, const char *name, rmq_order *ask,
 int	order_unanswered(struct order_session *, const char *verb, const char *name, int status);
 /* Says "cannot VERB KIND 'NAME'" and why; the exit status. */
 int	order_refused(struct order_session *, const char *verb, const char *name, const struct rmq_event *);
-/* Says that there is nothing to delete by this name, which looks like a glob; returns the exit status. */
-int	order_refuse_pattern(const struct order_session *s, const char *name, bool if_empty, bool if_unused);
+/*
+ * Says that there is nothing to delete by this name, which looks like a glob; returns the exit status.  `options' are
+ * those of the deletion, each after a space.
+ */
+int	order_refuse_pattern(const struct order_session *s, const char *name, const char *options);
 /* The last order's answer as an exit status; says what is wrong, as the two above do. */
 int	order_done(struct order_session *, const char *verb, const char *name);
 /* Looks at each, and prints those that are there; the exit status tells of the first that is not. */

@@ -11,8 +11,7 @@
 #include "publish/due.h"
 #include "tool/tool.h"
 
-/* The longest time that a queue can have is 2^32 ms, which is more than 2^22 s. */
-enum { POWERS = 23, BITS = 2 * POWERS, SIZE = NAME_BYTES + 1 };
+enum { POWERS = PAUSE_TIMERS, BITS = 2 * POWERS, SIZE = NAME_BYTES + 1 };
 
 static char destination[SIZE];	/* the queue in front of it */
 

@@ -14,6 +14,8 @@
  *					messages the key that was asked for
  *
  * So a destination that is gone, or full, holds up nobody else's messages.
+ * A message whose destination's own queue was deleted does: it stays in its last
+ * timer, which hands on only a few at a time.  `queue delete' guards against that.
  */
 #ifndef DELAY_H
 #define DELAY_H

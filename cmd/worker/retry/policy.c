@@ -13,7 +13,6 @@
 #include "worker/retry/policy.h"
 
 #define SECOND INT64_C(1000)
-#define MINUTE (60 * SECOND)
 #define LONGEST_DELAY INT64_C(0xffffffff)	/* of x-message-ttl */
 
 enum { FIRST_PAUSE = 1000, LONGEST_PAUSE = 60 * 1000 };	/* ms */
@@ -22,7 +21,7 @@ static opt_set set_delays, set_health_check;
 
 struct policy_options policy_options = {
 	.attempts = 6,
-	.delays = { SECOND, 3 * SECOND, 5 * SECOND, 30 * SECOND, 5 * MINUTE },
+	.delays = { SECOND, 3 * SECOND, RETRY_NAME_DEFAULT_DELAYS },
 	.ndelays = 5,
 	.hold = 3 * SECOND,
 	.kill_after = 10 * SECOND,
