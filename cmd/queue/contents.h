@@ -16,7 +16,7 @@
 #include "order/order.h"
 
 struct contents {
-	int		 refusal;	/* the reply code if the queue is missing, or the user may not count it; else 0 */
+	int		 refusal;	/* the reply code if the queue is missing or may not be counted; else 0 */
 	enum rmq_queue_type type;	/* may be unknown, as it is beside ready messages */
 	uint32_t	 ready, consumers;
 	bool		 at_least;	/* `ready' is only a lower bound, as a stream's count lags */

@@ -72,8 +72,9 @@ api_address_problem(void)
 
 	if (api.count > 0)
 		return NULL;
-	snprintf(text, sizeof text, "its address is unknown beside the nonstandard AMQP port %u; set --management-url%s",
-	    api.config.uris->hosts->port, connect_ignores_management_variable() ? "" : " or AMQP_MANAGEMENT_URL");
+	snprintf(text, sizeof text, "its address is unknown beside the nonstandard AMQP port %u; "
+	    "set --management-url%s", api.config.uris->hosts->port,
+	    connect_ignores_management_variable() ? "" : " or AMQP_MANAGEMENT_URL");
 	return text;
 }
 
