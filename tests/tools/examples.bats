@@ -512,7 +512,8 @@ refuse_deletion() { # SECS
 		status=0
 		sh -c "${line/wait --done/& -W $1}" 2>refusal || status=$?
 		[ "$status" -eq 1 ]
-		grep -F "timed out after $1 s: queue 'old-orders' still has 1 " refusal
+		grep -F -e "timed out after $1 s: queue 'old-orders' still has 1 " \
+			-e "not done: another consumer of queue 'old-orders'" refusal
 	done < <(grep -rl 'queue delete old-orders' "$root/docs" "$root/README.md")
 	[ -n "$line" ]
 }
