@@ -145,7 +145,7 @@ has_prefix(const char *name, const char *prefix)
 	return strncmp(name, prefix, strlen(prefix)) == 0;
 }
 
-/* Counts the queue again, for a message that has just left a feeder.  A delay's destination would keep it unseen. */
+/* Counts the queue again, for a message that has arrived meanwhile.  A delay's destination would keep it unseen. */
 static int
 check_again(struct order_session *s, const char *name, struct contents *own)
 {
@@ -168,7 +168,7 @@ check_again(struct order_session *s, const char *name, struct contents *own)
 static int
 check_feeders(struct order_session *s, const char *name, struct contents *own)
 {
-	bool are_timers = has_prefix(name, PAUSE_DELAYS), exists = false;
+	bool are_timers = has_prefix(name, PAUSE_DELAYS);
 	json_t *names = are_timers ? name_timers(own->has_api) : name_retry_queues(name, own->has_api), *value;
 	const char *feeder;
 	int status = EX_OK;
@@ -182,10 +182,9 @@ check_feeders(struct order_session *s, const char *name, struct contents *own)
 			c.held = MAX(statistics_try_totals(feeder).messages, 0);
 		if ((status = check_feeder(name, feeder, are_timers, &c)) != EX_OK)
 			break;
-		exists = exists || c.refusal != REPLY_NOT_FOUND;
 	}
 	json_decref(names);
-	return goes_on(s, status) && (exists || are_timers) ? check_again(s, name, own) : status;
+	return goes_on(s, status) ? check_again(s, name, own) : status;
 }
 
 static int

@@ -68,6 +68,9 @@ teardown() {
 	{ await 60 queue stat rmq-delay.queue.lost rmq-delay.1s >&2 &&
 		queue delete --force rmq-delay.queue.lost && seq 40; } | send -l -q lost --delay 1
 	await 120 jam
+	text="cannot hand on delayed messages that are due, which can hold up all later ones. That happens if their destination's rmq-delay.* queue was deleted. A queue that is bound as follows gets them within three minutes, and a copy of every other due message until you unbind it."
+	queue info -J bystander | grep -F "Queue 'rmq-delay.1s' $text"
+	[ "$(jam)" = "rmq queue declare delay-orphans && rmq queue bind delay-orphans rmq-delay.due '#'" ]
 	send -q bystander --delay 1 late
 	sh -c "$(jam)"
 	[ "$(receive -q bystander -c 1 --timeout 60)" = late ]

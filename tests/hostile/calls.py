@@ -61,6 +61,17 @@ def counts(data):
     return play
 
 
+def fills_at_deletion(liar):
+    """The queue is empty until it is deleted, and its type is hidden."""
+    def refuse_probe(_):
+        liar.say(wire.method(wire.CHANNEL_CLOSE, struct.pack(">H", 403) + short("ACCESS_REFUSED") + bytes(4), 2))
+        liar.hear(wire.CHANNEL_CLOSE_OK)
+
+    liar.shake_hands()
+    liar.serve(instead={wire.DECLARE: lambda _: liar.say(wire.declare_ok("q", 0, 0)), wire.CONSUME: refuse_probe,
+                        wire.DELETE: lambda _: liar.say(wire.method(wire.DELETE_OK, struct.pack(">I", 1)))})
+
+
 def refuses(code, reason, id=wire.DECLARE):
     def play(liar):
         liar.shake_hands()
@@ -119,6 +130,8 @@ SCENES = [
           says_at(wire.PURGE, wire.method(wire.PURGE_OK, b"\1")), 76, BROKEN),
     Scene("queue delete: the channel is closed", ["queue", "delete", "--force", "q"],
           refuses(406, "PRECONDITION_FAILED - in use", wire.DELETE), 78, "in use$"),
+    Scene("queue delete: a message arrives after the count", ["queue", "delete", "q"], fills_at_deletion, 1,
+          "its 1 message, which arrived after the queue was found empty$"),
     Scene("queue wait: silence", ["queue", "wait", "--ready", "--timeout", "2"], silent, 69, "."),
     Scene("queue wait --empty: never", ["queue", "wait", "--empty", "--timeout", "2", "q"],
           counts(struct.pack(">II", 5, 0)), 1, "."),

@@ -63,6 +63,7 @@ check_types() {
 @test "--force deletes messages, heeds --if-unused, and excludes --if-empty" {
 	fill "$q" 2 --queue-type quorum
 	run -64 queue delete --force --if-empty "$q"
+	[[ $output == *'--force and --if-empty exclude each other'* ]]
 	spawn holder worker -q "$q" -- sleep 600
 	await_consumers 30 1 "$q"
 	refuses ': it has consumers' --force --if-unused "$q"
@@ -117,13 +118,17 @@ check_types() {
 		    channel = connection.channel()
 		    channel.basic_reject(channel.basic_get(sys.argv[1])[0].delivery_tag, requeue=True)
 	END
-	refuses ': it holds 1 delayed or undeliverable message; --force *' "$q"
+	refuses ': it may hold delayed or undeliverable messages, and the management API gave no current count;*' -W 4 "$q"
+	run -78 on_terminal "queue delete $q"
+	[[ $output == *'waiting for fresh statistics, to see whether the queue is empty'* ]]
+	[[ $output == *': it holds 1 delayed or undeliverable message; --force '* ]]
 	deletes --force "$q"
 }
 
 @test "a delay's own queue is kept while a timer holds a message" {
 	send -q "$q" --delay 1024 later
-	refuses ": the shared timer queue 'rmq-delay.1024s' holds 1 message; delete it when *" "rmq-delay.queue.$q"
+	refuses ": the shared timer queue 'rmq-delay.1024s' holds 1 message; delete it when no delayed message is waiting" \
+		"rmq-delay.queue.$q"
 	refuses ": the shared timer queue 'rmq-delay.1024s' holds *" rmq-delay.1s
 	queue purge rmq-delay.1024s
 	deletes "rmq-delay.queue.$q"
