@@ -599,7 +599,7 @@ check_pods() {
 	diff <(printf '%s\n' {1..12} huge{,,,} bad{,,} | sort) <(sort runs)
 }
 
-@test "a Job of Kubernetes ends in spite of bad messages, and has a true verdict" {
+@test "a Job of Kubernetes gets past bad messages, and has a true verdict" {
 	need_control management
 	local verdict limits
 	verdict=$(sed -n '/^rmq queue wait --done/s/thumbs/pictures/gp' "$root/docs/recipes.md")
@@ -608,9 +608,9 @@ check_pods() {
 	run -1 sh -c "${verdict/--done/--done -W 3}"
 	for _ in {0..6}; do # the default backoffLimit
 		run pod worker "${limits[@]}" --prefetch 1 --until-done -- ./resize
-		[ "$status" -ne 0 ] || break
+		[ "$status" -gt 1 ] || break
 	done
-	[ "$status" -eq 0 ]
+	[ "$status" -eq 1 ]
 	check_pods
 	run -2 sh -c "$verdict"
 	move --to-origin pictures.dead

@@ -46,6 +46,12 @@ loses_nothing() { # OPTIONS COMMAND
 	await_depth 10 5 "$queue"
 }
 
+@test "a batch with a dead letter is not restarted" {
+	put bad
+	WORKER_OPTIONS="-q $queue --attempts 1 --until-done" WORKER_COMMAND=false run -1 sh -c "$(command_line worker)"
+	is_final worker 1
+}
+
 @test "restarts lose no job to a missing command" {
 	loses_nothing '--wait=0.1' ./missing
 	[ "$status" = 127 ]

@@ -43,7 +43,7 @@ finishes_retries() { # TYPE
 	[ "$(<log)" = flaky1 ]
 	put flaky2 bad1 ok bad2
 	run -1 worker "${options[@]}" --until-done ./job
-	[ "${lines[-1]}" = "worker: gave up on 2 jobs, now in queue '$queue.dead'" ]
+	[ "${lines[-1]}" = "worker: gave up on 2 jobs, now in queue '$queue.dead'; retry them with 'move --to-origin $queue.dead', or set them aside with 'move --discard=FILE $queue.dead'" ]
 	[ "$(<log)" = $'flaky1\nok\nflaky2' ]
 	await_depth 10 2 "$queue.dead"
 }
@@ -305,13 +305,64 @@ worker: stopped before all jobs were done" ]
 	expect_status 0 w
 }
 
-@test "a later run says how many jobs are in the dead-letter queue" {
-	put bad1 bad2
-	run -1 worker -q "$queue" --attempts 1 --until-done ./job
-	[[ $output != *holds* ]]
+@test "a batch gives 1 until its dead letters are retried or set aside, with the commands that it names" {
+	batch() { worker -q "$queue" --attempts 1 "$@" </dev/null; }
+	follow() { eval "$(sed -n "s/.*$1 with '\([^']*\)'.*/\1/p" <<<"$output")"; } # WORD
+	put flaky bad1
+	run -1 batch --until-done ./job
 	put ok
-	run -0 worker -q "$queue" --attempts 1 --until-done ./job
-	[ "$output" = "worker: queue '$queue.dead' holds 2 failed jobs" ]
+	run -0 batch --until-empty ./job
+	run -1 batch --until-eof ./job
+	run -1 batch --until-done ./job
+	[[ $output == "worker: queue '$queue.dead' holds 2 failed jobs; retry them with "* ]]
+	follow 'retry them'
+	run -1 batch --until-done ./job
+	[ "$(xargs <log)" = 'ok flaky' ]
+	put bad2
+	run -1 batch --until-done ./job
+	[[ ${lines[-1]} == "worker: gave up on 1 job, now in queue '$queue.dead' with 1 more; retry them with "* ]]
+	follow aside
+	[ "$(grep -c bad FILE)" = 2 ]
+	run -0 batch --until-done ./job
+	[ "$output" = '' ]
+}
+
+@test "a batch gives 1 for a dead letter that another client has added to any of its queues during the run" {
+	for name in "$queue" "$queue.b"; do worker --setup -q "$name" --attempts 1; done
+	put gated
+	spawn w worker -q "$queue" -q "$queue.b" --attempts 1 --until-done ./job
+	await 10 test -e started
+	send -q "$queue.b.dead" bad
+	touch go
+	expect_status 1 w
+	grep -q "^worker: queue '$queue.b.dead' holds 1 failed job; retry it with " w.err
+}
+
+# bats test_tags=slow
+@test "a worker that may not count the dead-letter queue judges its own run" {
+	need_control ctl
+	can_delay || skip "this broker lets everybody count a queue"
+	worker --setup -q "$queue" --attempts 1
+	send -q "$queue.dead" bad
+	add_guest "rmq-test-$queue" "^$queue\$" '^amq\.default$' "^$queue\$"
+	put ok
+	AMQP_URL=$guest_url run -0 worker -q "$queue" --attempts 1 --until-done ./job
+	put bad
+	AMQP_URL=$guest_url run -1 worker -q "$queue" --attempts 1 --until-done ./job
+	delete_guest "rmq-test-$queue"
+}
+
+# bats test_tags=slow
+@test "a dead-letter queue whose leader is busy is not empty" {
+	need_control ctl vhosts
+	for name in "$queue" "$queue.dead"; do queue declare "$name" --queue-type quorum; done
+	send -q "$queue.dead" bad
+	id="{ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<\"$VHOST\">>, queue, <<\"$queue.dead\">>)), Id = amqqueue:get_pid(Q)"
+	"$broker" ctl eval "$id, sys:suspend(Id)."
+	spawn w worker -q "$queue" --attempts 1 --until-done ./job
+	await_log "^worker: cannot tell whether queue '$queue.dead' is empty; waiting$" w.err
+	"$broker" ctl eval "$id, sys:resume(Id)."
+	expect_status 1 w
 }
 
 # bats test_tags=slow

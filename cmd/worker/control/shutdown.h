@@ -54,7 +54,7 @@ enum shutdown_step { STEP_NONE, STEP_COMPLETED, STEP_INTERRUPTED, STEP_TIMED_OUT
 struct shutdown_summary {
 	const struct counters *counters;
 	enum finish_mode until;
-	bool		 gave_up;	/* some job has failed for good, and will not be retried */
+	bool		 gave_up;	/* some job has failed for good, in this run or before it */
 	bool		 unreachable;	/* the worker could never subscribe */
 	bool		 not_copied;	/* a message near its delivery limit was requeued, because its copy failed */
 	bool		 recounted;	/* a message may have counted twice towards --count */

@@ -29,6 +29,7 @@ enum copies_state {
 struct retry_count {
 	uint64_t	 cookie;
 	uint32_t	 messages;
+	bool		 unknown;
 	bool		 refused;	/* A refusal closes the channel, so the count is not repeated. */
 };
 
@@ -54,7 +55,7 @@ struct copies {
 	size_t			 found_quorum;	/* that, when the lookup turned to classic queues */
 	uint64_t		 cookie;	/* of the last lookup */
 	struct retry_count	 counts[POLICY_DELAYS];	/* of the retry queues, after copies_recount() */
-	bool			 count_unknown;	/* likewise, for any of them */
+	bool			 count_unknown;	/* likewise, for any of them or `dead' */
 	struct retry_count	 dead;		/* likewise, if they were verified */
 	uint32_t		 dead_at_start;	/* UINT32_MAX: unknown */
 	struct departures	 departures;

@@ -42,6 +42,6 @@ int64_t	departures_delayed(const struct departures *d, int64_t when);
 int64_t	departures_given_up(const struct departures *d);
 
 void	departures_warn_missing(const struct departures *d, const char *queue);
-void	departures_warn_given_up(const struct departures *d, const char *queue);
+void	departures_warn_discarded(const struct departures *d, const char *queue);	/* rejects and error replies */
 
 #endif
