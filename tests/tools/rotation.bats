@@ -260,7 +260,10 @@ without_reader() { # WORDS
 		run -74 without_reader "--attempts 1 --until-empty $job >&7"
 		[[ $output == *'worker: cannot write standard output: its reader has exited; requeuing the job and stopping'* ]]
 	done
-	run -141 without_reader '--attempts 1 --tag echo ok >&7'
+	for option in --tag --collect; do
+		run -141 without_reader "--attempts 1 $option echo ok >&7"
+		[[ $output == *'worker: cannot write standard output: its reader has exited; '*stopping ]]
+	done
 	await_depth 10 2 "$queue"
 	[ "$(depth "$queue.dead")" = 0 ]
 }
@@ -311,7 +314,8 @@ print(n)'
 
 @test "without a reader, a worker whose queue would go with it stops only at SIGPIPE" {
 	mkfifo fifo
-	for source in "-e amq.topic -r $queue" "-x -q $queue -e amq.topic -r $queue"; do
+	queue declare "$queue.auto" --queue-type classic --auto-delete
+	for source in {"","-x -q $queue ","-q $queue.auto "}"-e amq.topic -r $queue"; do
 		: >log
 		spawn w bash -c "exec 6<>fifo >fifo 6<&- 8>>log; exec worker $source --notify-fd 8 --exit-map 1=reject \
 			sh -c 'body=\$(cat); echo >>log; [ \$body != fail ] && echo ok'"
@@ -320,5 +324,6 @@ print(n)'
 		expect_status 74 w
 		[ "$(wc -l <log)" = 4 ]
 		[ "$(grep -c 'its reader has exited, which may be why jobs fail' w.err)" = 1 ]
+		grep -q 'stopping, which can delete the queue with its messages$' w.err
 	done
 }

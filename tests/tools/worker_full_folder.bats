@@ -66,7 +66,35 @@ cramped() { on_small_disk size=64k 'TMPDIR=disk worker -W 60 "$@"' -q "$queue" "
 	[ "$(receive -q "$queue.next" --until-empty -F '%S\n')" = 70000 ]
 }
 
-@test "in a full folder, only the jobs fail whose output exceeds 64 KiB" {
+# Runs a worker whose temporary folder could hold 256 KiB, but is full.
+filled() { on_small_disk size=256k 'head -c 256k /dev/zero >disk/filler; TMPDIR=disk worker -W 60 "$@"' "$@"; }
+
+@test "a full folder uses no attempt and stops the worker, and the freed room that it asks for is enough" {
+	worker --setup -q "$queue" --attempts 1
+	declare_queue "$queue.replies"
+	work-publish -q "$queue" -t "$queue.replies" 200000
+	put 200000
+	for mode in --collect "--forward $queue.next" "--forward-lines $queue.next --batch 2,60" --reply; do
+		# shellcheck disable=SC2086 # several words
+		run -74 --separate-stderr filled -q "$queue" $mode --until-done --attempts 1 -- ./job
+		[ "$output" = '' ]
+		[[ $stderr == *"$full; requeuing the job and stopping; free 200000 bytes there, or set TMPDIR"* ]]
+		await_depth 10 2 "$queue"
+	done
+	[ "$(depth "$queue.dead") $(depth "$queue.next") $(depth "$queue.replies")" = '0 0 0' ]
+	on_small_disk size=200000 'TMPDIR=disk worker -W 60 "$@"' -q "$queue" --collect --until-done --attempts 1 ./job >out
+	[ "$(wc -c <out)" -eq 400000 ]
+}
+
+@test "a full folder does not stop a worker whose queue would go with it" {
+	queue declare "$queue" --queue-type classic --auto-delete
+	put 200000 5
+	run -1 --separate-stderr filled -q "$queue" --collect --until-done --attempts 1 -- sh -c './job | tr "\0" x'
+	[[ $stderr != *stopping* ]]
+	[ "$output" = xxxxx ]
+}
+
+@test "in a full folder, a short output passes, and one that could never fit uses its attempts" {
 	put 0 65536 65537
 	run -1 on_small_disk size=64k 'head -c 64k /dev/zero >disk/filler; TMPDIR=disk worker -W 60 "$@"' \
 		-q "$queue" --forward "$queue.next" -P 3 --until-done --attempts 1 -- ./job

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See captured.h. */
 #include <sys/param.h>
+#include <sys/statvfs.h>
 
 #include <errno.h>
 #include <fcntl.h>
@@ -75,6 +76,23 @@ captured_is_too_long(const struct captured *c)
 	return c->size > c->max_size;
 }
 
+bool
+captured_blames_folder(const struct captured *c)
+{
+	return c->error != 0 && c->size <= c->capacity && !captured_is_too_long(c);
+}
+
+/* No cleanup raises a limit on a file's size or on memory, or frees the blocks that are reserved for root. */
+static uint64_t
+find_capacity(const struct captured *c)
+{
+	struct statvfs fs;
+
+	if (c->file == -1 || c->error == EFBIG || fstatvfs(c->file, &fs) == -1)
+		return 0;
+	return (uint64_t)(fs.f_blocks - (fs.f_bfree - fs.f_bavail)) * fs.f_frsize;
+}
+
 /* A cut output is of no use, so it leaves its room to other jobs at once. */
 bool
 captured_add(struct captured *c, const char *data, size_t len)
@@ -82,9 +100,11 @@ captured_add(struct captured *c, const char *data, size_t len)
 	c->size += len;
 	if (captured_is_too_long(c))
 		return false;
-	if (!c->discarded && (c->error = store(c, data, len)) != 0)
+	if (!c->discarded && (c->error = store(c, data, len)) != 0) {
+		c->capacity = find_capacity(c);
 		captured_discard(c);
-	return c->error == 0;
+	}
+	return c->error == 0 || captured_blames_folder(c);
 }
 
 ssize_t

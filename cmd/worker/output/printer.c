@@ -253,6 +253,17 @@ needs_output(const struct printer *p)
 	return !inherited_has_hung_up(STDOUT_FILENO);
 }
 
+/* Unlike a filter, a worker does not end in silence, because the rest of its queue stays undone. */
+static void
+report_no_reader(const struct printer *p)
+{
+	bool has_jobs = !TAILQ_EMPTY(&p->running) || !TAILQ_EMPTY(&p->ended);
+
+	if (p->config.mode != PRINT_CHAT)
+		tool_warn("cannot write standard output: its reader has exited; %sstopping",
+		    has_jobs ? "requeuing the job and " : "");
+}
+
 static void
 check_error(struct printer *p)
 {
@@ -265,10 +276,12 @@ check_error(struct printer *p)
 	p->failed = true;
 	if (error == EPIPE && reader->tracked && !reader_report_loss(reader) && reader_pending(reader))
 		tool_warn("the reader left output unread; its messages go back to their queue");
-	if (error == EPIPE && loop_sigpipe_was_default())
+	if (error == EPIPE && loop_sigpipe_was_default()) {
+		report_no_reader(p);
 		shutdown_request(shutdown, SHUTDOWN_BROKEN_PIPE, 0);
-	else
+	} else {
 		tool_warn("cannot write standard output: %s", strerror(error));
+	}
 	cut_off_pipes(&p->running);
 	cut_off_pipes(&p->ended);
 	shutdown_request(shutdown, SHUTDOWN_ERROR, EX_IOERR);
