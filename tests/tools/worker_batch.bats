@@ -244,7 +244,7 @@ runs_a_batch_within_a_second() {
 	for id in a b a; do send -q "$queue" -d --message-id "$id" "$id"; done
 	run -0 --separate-stderr worker -q "$queue" -c 3 --batch 3,100ms --once state sh -c "$note"
 	[ "$(cat log)" = "a b" ]
-	[ "$stderr" = "worker: message 'a' is recorded as done (--once); acknowledged without running it" ]
+	[ "$stderr" = 'worker: skipped 1 message that --once has recorded as done' ]
 	[ "$(tail -n +2 state | cut -f 2 | paste -s -d ' ')" = "a b" ]
 }
 

@@ -37,9 +37,18 @@ lines_are() { # N FILE
 	put_with_ids a b
 	run -0 --separate-stderr worker -q "$queue" -c 2 --once state cat
 	[ "$output" = b ]
-	[ "$stderr" = "worker: message 'a' is recorded as done (--once); acknowledged without running it" ]
+	[ "$stderr" = 'worker: skipped 1 message that --once has recorded as done' ]
 	[ "$(depth "$queue")" -eq 0 ]
 	lines_are 3 state
+}
+
+@test "skipped messages get one count, and a line each only with -v" {
+	put_with_ids a b a c b a
+	run -0 worker -q "$queue" --until-empty --once state true
+	[ "$output" = 'worker: skipped 3 messages that --once has recorded as done' ]
+	put_with_ids a b
+	run -0 worker -q "$queue" --until-empty -v --once state true
+	[ "$(grep -c "^worker: message '[ab]' is recorded as done" <<<"$output")" = 2 ]
 }
 
 @test "what was done before is no success of now" {
@@ -63,7 +72,7 @@ lines_are() { # N FILE
 
 @test "the second one waits until it is known what became of the first" {
 	put_with_ids a a b
-	spawn w worker -q "$queue" -P 3 --once state sh -c 'echo "$(cat)" >>log; until [ -e go ]; do sleep 0.05; done'
+	spawn w worker -q "$queue" -P 3 -v --once state sh -c 'echo "$(cat)" >>log; until [ -e go ]; do sleep 0.05; done'
 	await 30 lines_are 2 log
 	await_depth 30 0 "$queue"
 	touch go
@@ -80,7 +89,7 @@ lines_are() { # N FILE
 	[ "$(tail -n +2 state)" = "$queue	a\\x09b\\x0a\\x5cc" ]
 	put_with_ids "$(printf 'a\tb\n\\c')"
 	run -0 worker -q "$queue" -c 1 --once state cat
-	[[ $output == *"is recorded as done (--once); acknowledged without running it" ]]
+	[ "$output" = 'worker: skipped 1 message that --once has recorded as done' ]
 }
 
 @test "a message without an id is run, and that is said once" {
