@@ -14,9 +14,10 @@
 #include "tool/tool.h"
 #include "worker/backlog.h"
 #include "worker/pipeline.h"
+#include "worker/stranded.h"
 #include "worker/until.h"
 
-enum { FIRST_SECOND_MS = 1000 };
+enum { FIRST_SECOND_MS = 1000, SAMPLE_ROUNDS = 1000 / FINISH_ROUND_MS };
 
 bool
 until_input_is_readable(void)
@@ -86,6 +87,18 @@ until_awaits_only_publisher(const struct worker *w)
 	return w->last_verdict == FINISH_TENTATIVE && w->empty.rounds > 1 && subscriber_is_idle(w);
 }
 
+/* The first sample is read in the second for which the queues must stay empty, so it does not delay the end. */
+static bool
+needs_sample(const struct worker *w)
+{
+	const struct worker_queue *q;
+	bool wanted = w->empty.rounds < SAMPLE_ROUNDS;
+
+	QUEUES_FOREACH(q, w)
+		wanted |= q->stranded > 0;
+	return wanted && w->empty.rounds % SAMPLE_ROUNDS == SAMPLE_ROUNDS - 1;
+}
+
 /* Verifying that a retry queue is empty can take a basic.get, so it is done only once the work queues looked empty. */
 void
 until_run(struct worker *w, int64_t now)
@@ -98,6 +111,8 @@ until_run(struct worker *w, int64_t now)
 		return;
 	w->next_round_at = all || may_end ? now + FINISH_ROUND_MS : 0;
 	w->round_verdict = FINISH_DONE;
+	if (all && needs_sample(w))
+		stranded_sample(w);
 	if (all || may_end)
 		QUEUES_FOREACH(q, w)
 			copies_recount(&q->copies, w->mq, all && may_end);
@@ -169,7 +184,7 @@ gather_facts(struct worker *w, unsigned i, const struct rmq_event *e)
 	    .settles = retries || c->found > 1 || d->redelivered || w->link.loss != NULL,
 	    .requeue_pending = departures_requeue_pending(d) && rmq_queue_type(w->mq, i) != RMQ_QUEUE_CLASSIC,
 	    .may_be_fed = may_be_fed(q, now), .dead_lettered = copies_dead_lettered(c),
-	    .retries = copies_waiting(c), .retries_unknown = c->count_unknown,
+	    .retries = copies_waiting(c), .retries_unknown = c->count_unknown, .stranded = q->stranded,
 	    .hidden_until = retries && (c->assumed || policy_native()) ? d->due_at : 0, .may_owe = window.may_owe,
 	    .may_be_held = window.owed > 0 || e->others > 0, .undelivered = window.owes_long,
 	    .missing_retries = d->retries,
@@ -191,13 +206,19 @@ announce_hidden(const char *queue, int64_t secs)
 }
 
 static void
-announce(const char *queue, const struct finish_facts *f, struct finish_decision d)
+announce(const struct worker_queue *q, const struct finish_facts *f, struct finish_decision d)
 {
+	const char *queue = q->name;
 	int64_t secs = (d.wait_ms + 999) / 1000;
 	int64_t n = d.cause == CAUSE_MISSING_RETRIES ? f->missing_retries : f->missing_requeues;
 
-	if (d.cause == CAUSE_UNCOUNTED_RETRIES)
+	if (d.cause == CAUSE_UNCOUNTED_RETRIES && q->copies.dead.unknown)
+		tool_warn("cannot tell whether queue '%s.dead' is empty; waiting", queue);
+	else if (d.cause == CAUSE_UNCOUNTED_RETRIES)
 		tool_warn("cannot tell whether the retry queues of '%s' are empty; waiting", queue);
+	else if (d.cause == CAUSE_STRANDED_RETRIES)
+		tool_warn("waiting for %" PRId64 " retried job%s that the broker could not return to queue '%s'; it "
+		    "tries again every three minutes", f->stranded, plural((uint64_t)f->stranded), queue);
 	else if (d.cause == CAUSE_HIDDEN_RETRIES)
 		announce_hidden(queue, secs);
 	else if (d.cause == CAUSE_LOST_CONNECTION)
@@ -242,7 +263,7 @@ until_answered(struct worker *w, const struct rmq_event *e)
 	if (schedule_empty(&w->schedule)) {
 		facts = gather_facts(w, (unsigned)i, e);
 		if ((d = finish_decide(&w->finish, &facts)).announce)
-			announce(w->queues[i].name, &facts, d);
+			announce(&w->queues[i], &facts, d);
 	}
 	settled = empty_answered(&w->empty, d.cause < CAUSE_JOBS);
 	if (d.verdict == FINISH_UNDONE && d.cause == CAUSE_JOBS)

@@ -45,6 +45,7 @@ struct job {
  */
 void	job_setup(void);
 void	job_isolate(void);	/* the same, but standard output stays as it is */
+void	job_hide_descriptors(void);	/* only sets close-on-exec, as for those that a library has opened since */
 
 /* For the input of a command; not inherited; -1: see errno. */
 int	job_nameless_file(void);

@@ -68,6 +68,8 @@ decide_done(const struct finish *state, const struct finish_facts *f)
 		return account(f);
 	if (f->settles && f->rounds < SETTLE_ROUNDS)
 		return wait_for(CAUSE_SETTLING, false, 0);
+	if (f->stranded > 0)
+		return wait_for(CAUSE_STRANDED_RETRIES, f->terminal || f->quiet_ms >= SILENT_MS, 0);
 	if (f->undelivered)
 		return (struct finish_decision){ .verdict = FINISH_UNDONE };
 	if (f->may_be_fed && f->rounds < SETTLE_ROUNDS)

@@ -9,6 +9,8 @@
  * - Between a retry queue or a publisher and the work queue.  So the queues must stay empty for a second.
  * - In a queue that delays by itself, or in retry queues that the user may not look at.  There the worker waits until
  *   its own retries are due, and for the longest delay after each connect, to cover those of earlier workers.
+ * - Inside a quorum retry queue, if the work queue refused it when it was due.  The worker waits while the management
+ *   API shows any (see worker/stranded.h).
  * - With a lost connection that the broker has not noticed yet.  The worker waits a limited time for a redelivery.  If
  *   that connection had delivered nothing, a redelivery proves nothing, so it waits while there are other consumers.
  * - Wherever else a message can stay or vanish after the worker has let it go.  A queue's only consumer knows that each
@@ -29,7 +31,7 @@ enum finish_verdict { FINISH_DONE, FINISH_UNDONE, FINISH_IN_DOUBT, FINISH_TENTAT
 
 /* Why the worker waits or gives up.  The values from CAUSE_JOBS on mean that the queue was not found empty. */
 enum finish_cause {
-	CAUSE_NONE, CAUSE_SETTLING, CAUSE_MISSING_REQUEUES, CAUSE_MISSING_RETRIES,
+	CAUSE_NONE, CAUSE_SETTLING, CAUSE_MISSING_REQUEUES, CAUSE_MISSING_RETRIES, CAUSE_STRANDED_RETRIES,
 	CAUSE_JOBS, CAUSE_RETRIES, CAUSE_UNCOUNTED_RETRIES, CAUSE_HIDDEN_RETRIES, CAUSE_LOST_CONNECTION
 };
 
@@ -45,7 +47,8 @@ struct finish_facts {
 	bool		 settles;
 	bool		 may_be_fed;	/* a publisher may be running */
 	int64_t		 retries;	/* messages in the retry queues */
-	bool		 retries_unknown;
+	bool		 retries_unknown;	/* one of them, or QUEUE.dead, could not be counted */
+	int64_t		 stranded;	/* retries that are due, but have not left their retry queue */
 	int64_t		 hidden_until;	/* when the last retry is due that waits where it cannot be counted */
 	bool		 may_owe;	/* nothing shows that the broker has noticed a lost connection */
 	bool		 may_be_held;	/* a lost connection or another consumer may hold messages of the queue */

@@ -78,6 +78,8 @@ int64_t	copies_dead_lettered(const struct copies *c);	/* missing jobs that the g
 void	copies_warn_waiting(const struct copies *c);	/* of those, which --until-empty leaves */
 void	copies_warn_given_up(const struct copies *c);	/* says where the jobs are that nobody will retry */
 bool	copies_target(const struct copies *c, int64_t delay, char name[POLICY_NAME]);	/* as retry_name() */
+/* Names the i-th quorum retry queue that is in use, or returns false if there are no more. */
+bool	copies_name_quorum_queue(const struct copies *c, size_t i, char name[POLICY_NAME]);
 void	copies_retract(struct copies *c, const char *why);	/* a copy has shown that the queues cannot be used */
 bool	copies_postponed(const struct copies *c);	/* declaring them met a limit or an outage of the broker */
 /* `missing' is NULL after that.  Returns false if this worker may not declare them, or has just failed to. */

@@ -26,6 +26,8 @@ static const struct row {
 	{ { .empty = true, .retries = 1 }, NEVER, FINISH_WAIT },
 	{ { .empty = true, .retries = 1, .terminal = true }, NEVER, FINISH_WAIT, 1 },
 	{ { .empty = true, .settles = true, .retries_unknown = true }, NEVER, FINISH_WAIT, 1 },
+	{ { .empty = true, .settles = true, .stranded = 1 }, NEVER, FINISH_WAIT, 1 },
+	{ { .empty = true, .stranded = 1, .missing_retries = 1 }, 200000, FINISH_IN_DOUBT, 1 },
 	{ { .empty = true, .hidden_until = START + 5000 }, 5000, FINISH_DONE },
 	{ { .empty = true, .hidden_until = START + 5000, .terminal = true }, 5000, FINISH_DONE, 1 },
 	{ { .empty = true, .hidden_until = START + 60000 }, 60000, FINISH_DONE, 1 },
