@@ -65,6 +65,30 @@ pipeline_configure(struct worker *w)
 	downstream_init(&w->outcomes.downstream, queue);
 }
 
+/* A socket does not count, because that is what a service manager gives to a worker that is in no pipeline. */
+static bool
+has_pipe(void)
+{
+	struct stat st;
+
+	return fstat(STDOUT_FILENO, &st) == 0 && S_ISFIFO(st.st_mode);
+}
+
+void
+pipeline_label_lines(const struct worker *w)
+{
+	char names[POLICY_NAME] = "";
+	const struct worker_queue *q;
+
+	if (!w->until_eof && !(pipeline_forwards() && has_pipe()))
+		return;
+	QUEUES_FOREACH(q, w) {
+		strlcat(names, q == w->queues ? "" : ",", sizeof names);
+		strlcat(names, w->tap != NULL && w->tap->queue == NULL ? w->tap->exchange : q->name, sizeof names);
+	}
+	tool_set_label(names);
+}
+
 bool
 pipeline_is_ready(const struct worker *w)
 {
@@ -86,18 +110,11 @@ handle_unavailable(struct worker *w)
 	}
 }
 
-/*
- * A socket does not count, because that is what a service manager gives to a worker that is in no pipeline.  Without
- * --until-eof, the pipe may only lead to a logger, as under cron, so that counts only on a terminal.
- */
+/* Without --until-eof, the pipe may only lead to a logger, as under cron, so that counts only on a terminal. */
 static bool
 is_piped_stage(const struct worker *w)
 {
-	struct stat st;
-
-	if (!w->until_eof && !(pipeline_forwards() && tool_has_terminal()))
-		return false;
-	return fstat(STDOUT_FILENO, &st) == 0 && S_ISFIFO(st.st_mode);
+	return (w->until_eof || (pipeline_forwards() && tool_has_terminal())) && has_pipe();
 }
 
 /* pipeline_warn_of_peers() needs the answer.  The session may be too busy to ask, so this is repeated. */

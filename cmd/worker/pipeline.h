@@ -18,6 +18,8 @@ extern struct pipeline_options pipeline_options;
 bool	pipeline_forwards(void);
 /* Configures forwarding, or exits with 64.  Call it once the worker's own queues are known. */
 void	pipeline_configure(struct worker *w);
+/* The stages share a log, so this begins each later line of a stage with its queue's name. */
+void	pipeline_label_lines(const struct worker *w);
 bool	pipeline_is_ready(const struct worker *w);	/* false until the downstream queue is declared */
 void	pipeline_run(struct worker *w, int64_t now);	/* call in each loop iteration, after jobs have ended */
 /* For a worker that ends because its queues are empty: warns if it is a stage that shares one of them. */

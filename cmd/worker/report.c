@@ -153,7 +153,7 @@ report_totals(const struct worker *w)
 {
 	const struct counters *c = &w->counters;
 	int64_t given_up = queues_given_up(w), left = w->jobs_counted - c->succeeded - given_up;
-	char failures[64] = "", empty[64] = "", rest[64] = "", stage[POLICY_NAME + 16] = "";
+	char failures[64] = "", empty[64] = "", rest[64] = "";
 
 	if (c->started + c->failed == 0 || !(connect_verbose || tool_has_terminal()))
 		return;
@@ -165,10 +165,8 @@ report_totals(const struct worker *w)
 	if (left > 0 && !shutdown_has(&w->shutdown, SHUTDOWN_DRAINED))
 		snprintf(rest, sizeof rest, ", about %" PRId64 " left", left);
 	start_fresh_line();
-	if (w->until_eof && w->nqueues == 1)	/* the stages of a pipeline share the terminal */
-		snprintf(stage, sizeof stage, " (queue '%s')", w->queues->name);
-	tool_warn("%" PRId64 " job%s succeeded, %" PRId64 " given up%s%s%s%s", c->succeeded,
-	    plural((uint64_t)c->succeeded), given_up, rest, empty, failures, stage);
+	tool_warn("%" PRId64 " job%s succeeded, %" PRId64 " given up%s%s%s", c->succeeded,
+	    plural((uint64_t)c->succeeded), given_up, rest, empty, failures);
 }
 
 /* Called when one of these has changed; the first subscription makes it ready. */

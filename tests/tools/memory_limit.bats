@@ -117,7 +117,7 @@ expect_read_ahead() { # LEAST_MIB MOST_MIB ARG...
 @test "the warning counts an output that is being forwarded, which is forwarded even above the limit" {
 	send -q "$q" job
 	run -0 limited worker -q "$q" -c 1 --forward "$q.next" -- printf %05000000d 1
-	[[ $output == *"worker: $warning"* ]]
+	[[ $output == *"worker: "*": $warning"* ]]
 	[ "$(receive -q "$q.next" -c 1 -F %S)" -eq 5000000 ]
 }
 

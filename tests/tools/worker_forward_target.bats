@@ -33,7 +33,7 @@ fill_target() {
 @test "a target with arguments is used as it is, and --declare applies" {
 	put a
 	run -67 stage --declare=passive -- "${echoing[@]}"
-	[[ $output == "worker: cannot forward to queue '$next': "* ]]
+	[[ $output == "worker: $queue: cannot forward to queue '$next': "* ]]
 	declare_queue "$next" '{"x-max-length": 9}'
 	run -78 stage --declare=strict -- "${echoing[@]}"
 	[ ! -s log ]
@@ -246,7 +246,7 @@ fill_target() {
 	[ ! -s log ]
 	declare_queue "$next"
 	run -77 stage -u "$url" -- "${echoing[@]}"
-	[[ $output == "worker: cannot forward to queue '$next': cannot publish: "* ]]
+	[[ $output == "worker: $queue: cannot forward to queue '$next': cannot publish: "* ]]
 	await_depth 10 2 "$queue"
 
 	restrict '' '.*' '.*'

@@ -180,7 +180,7 @@ without_reader() { # SIGPIPE-OPTION-OF-ENV HANDLER
 	put a b
 	run -141 without_reader --default-signal ./handler
 	run -74 without_reader --ignore-signal ./handler
-	[ "$output" = 'worker: cannot write standard output: Broken pipe' ]
+	[ "$output" = "worker: $queue: cannot write standard output: Broken pipe" ]
 	await_depth 10 2 "$queue"
 	[ "$(depth "$next") $(depth "$queue.dead")" = '0 0' ]
 }

@@ -32,7 +32,7 @@ write_stages() { # PAGE-THAT-FAILS
 	write_stages none
 	run -0 pipeline
 	[ "$(sort log | xargs)" = "$(echo text-{a,b,c}{1,2,3})" ]
-	run -1 grep -Ev '^worker: (created|declared the) queue' <<<"$output"
+	run -1 grep -Ev '^worker: [^ ]+: (created|declared the) queue' <<<"$output"
 }
 
 @test "nothing of a job that fails in the middle goes on, and the pipeline gives 1" {
@@ -57,7 +57,7 @@ write_stages() { # PAGE-THAT-FAILS
 @test "input gets one warning without a terminal, and neither a job nor the health check reads it" {
 	put a b
 	run -0 worker -q "$queue" --until-eof --health-check 'cat >>log' -- sh -c 'cat >>log' < <(seq 100000)
-	[ "$output" = "worker: warning: standard input has data, which is ignored; a log belongs on standard error; to make jobs of the data, pipe it through work-publish -q $queue -l, or give the worker that prints it --forward $queue" ]
+	[ "$output" = "worker: $queue: warning: standard input has data, which is ignored; a log belongs on standard error; to make jobs of the data, pipe it through work-publish -q $queue -l, or give the worker that prints it --forward $queue" ]
 	[ "$(cat log)" = ab ]
 }
 
@@ -90,7 +90,7 @@ write_stages() { # PAGE-THAT-FAILS
 }
 
 @test "a stage that ends into a pipe warns if its queue has another consumer" {
-	local warning="worker: warning: queue '$queue' has other consumers, whose jobs may still be running; the pipeline can end without their results"
+	local warning="worker: $queue: warning: queue '$queue' has other consumers, whose jobs may still be running; the pipeline can end without their results"
 	into_pipe() { worker -q "$queue" "$@" -- cat </dev/null 2>&1 | cat; }
 	declare_queue "$queue.next"
 	put a b c
@@ -134,10 +134,17 @@ write_stages() { # PAGE-THAT-FAILS
 	await_log '1 done, 50 %' w.out
 }
 
-@test "the totals name the stage's queue" {
+@test "the lines of a stage name its queue, and those of another worker do not" {
 	put a
 	run -0 worker -v -q "$queue" --until-eof -- true </dev/null
-	[ "${lines[-1]}" = "worker: 1 job succeeded, 0 given up (queue '$queue')" ]
+	[ "${lines[-1]}" = "worker: $queue: 1 job succeeded, 0 given up" ]
+	put a b c
+	run -1 worker -q "$queue" -c 1 --forward "$queue.next" -- false
+	[ "${lines[-1]}" = "worker: $queue: no job succeeded; 1 attempt failed" ]
+	run -1 sh -c 'worker "$@" >file' sh -q "$queue" -c 1 --forward "$queue.next" -- false
+	[ "${lines[-1]}" = 'worker: no job succeeded; 1 attempt failed' ]
+	run -1 worker -q "$queue" -c 1 -- false
+	[ "${lines[-1]}" = 'worker: no job succeeded; 1 attempt failed' ]
 }
 
 @test "a time limit before the end of the input gives 1" {
@@ -148,7 +155,7 @@ write_stages() { # PAGE-THAT-FAILS
 
 @test "an input that cannot be read gives 74, a terminal 64, and a missing queue with --declare=passive 67" {
 	run -74 worker -q "$queue" --until-eof -- true <.
-	[[ $output == "worker: cannot read standard input: Is a directory"* ]]
+	[[ $output == "worker: $queue: cannot read standard input: Is a directory"* ]]
 	run -64 on_terminal "worker -q $queue --until-eof -- true"
 	[[ $output == *"--until-eof waits for the end of a pipe, but standard input is a terminal; use --until-done"* ]]
 	run -67 worker -q "$queue.none" --until-eof --declare=passive -- true </dev/null

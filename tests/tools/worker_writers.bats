@@ -35,7 +35,7 @@ forwards_through_tee() { # JOBS
 @test "--forward sends what a background process writes after the command's exit" {
 	put a b
 	run -0 stage -- sh -c 'body=$(cat); (./reaped $$; sleep 0.1; echo "$body") &'
-	[ "$output" = "worker: created queue '$next'" ]
+	[ "$output" = "worker: $queue: created queue '$next'" ]
 	[ "$(bodies)" = 'a b' ]
 }
 
