@@ -84,7 +84,7 @@ ways=(typed scripted wrapped unattended)
 		rm silent.err
 	done
 	grep 'stopped before it could subscribe' logs.err
-	run -69 receive-logs -e "$q" -W 0
+	run -69 receive-logs -u "amqp://127.0.0.1:$port" -e "$q" -W 0.1
 	[[ $output == *'could not subscribe within the time limit: '* ]]
 }
 

@@ -39,6 +39,9 @@ load ../broker
 		emit-log -p loud x|-p loud: not a severity (error, kern.critical)
 		emit-log --prio-prefix x|--prio-prefix needs -l
 		emit-log -J -i|--json cannot be combined with --severity, --id or --prio-prefix
+		receive -W 0|-W 0: must be 1ms or more
+		worker -W 0 true|-W 0: must be 1ms or more
+		move -W 0 a b|-W 0: must be 1ms or more
 		receive --auto-ack|unknown option --auto-ack: use --no-ack
 		receive -F json|--format=json would print only that text; use %s for the body, or -J for JSON
 		worker --concurrency=4 true|unknown option --concurrency: use --jobs
