@@ -26,7 +26,7 @@ unchecked_acks(const struct mover *m)
 static bool
 can_count(const struct mover *m)
 {
-	return m->counted && !m->audit.denied && m->source_link.up && m->scan.ending < ENDING_CLOSING;
+	return m->counted && !m->audit.denied && m->source_link.up && m->scan.stage < SCAN_CLOSING;
 }
 
 bool
@@ -177,7 +177,7 @@ audit_lost(struct mover *m)
 uint64_t
 audit_unverified(const struct mover *m)
 {
-	bool has_answered = m->audit.unknown_since == 0 && m->scan.ending >= ENDING_CLOSED;
+	bool has_answered = m->audit.unknown_since == 0 && m->scan.stage >= SCAN_CLOSED;
 
 	return has_answered ? 0 : unchecked_acks(m);
 }

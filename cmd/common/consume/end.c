@@ -101,7 +101,7 @@ receiver_check_signals(struct receiver *r)
 bool
 receiver_over(const struct receiver *r)
 {
-	bool session_over = r->scan.ending >= ENDING_CLOSED || rmq_failed(r->mq);
+	bool session_over = r->scan.stage >= SCAN_CLOSED || rmq_failed(r->mq);
 
 	if (session_over && !output_pending(&r->out))
 		return true;

@@ -19,7 +19,7 @@
 #define CONSUME_LOOKBACK_H
 
 #include "consume/stream.h"
-#include "settle/scan.h"
+#include "scan/scan.h"
 
 /* Call after subscribing the main consumers.  Returns NULL unless the run begins at --offset -N.  Free with free(3). */
 struct lookback *lookback_new(const struct scan *scan, const struct consume *what, struct stream *streams);

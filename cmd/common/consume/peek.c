@@ -109,7 +109,7 @@ peek_has_delivery(const struct peek *p, unsigned source)
 uint32_t
 peek_remaining(const struct peek *p, unsigned source, uint32_t ready)
 {
-	struct browse_progress progress = browse_progress(p->scan->browse, source);
+	struct scan_progress progress = browse_progress(p->scan->browse, source);
 
 	return progress.complete && p->sources[source].admitted < p->plan->limit ? 0 :
 	    ready + (uint32_t)progress.surplus;

@@ -2,15 +2,15 @@
 /*
  * peek - accounts for the deliveries of --peek, and reports what it has left out
  *
- * A queue's deliveries are held, and requeued at the end: see settle/scan.h.  A stream delivers one more message for
+ * A queue's deliveries are held, and requeued at the end: see scan/scan.h.  A stream delivers one more message for
  * each ack, so its deliveries are acknowledged until the prefetch reaches to the limit.
  */
 #ifndef CONSUME_PEEK_H
 #define CONSUME_PEEK_H
 
 #include "consume/stream.h"
+#include "scan/scan.h"
 #include "settle/empty.h"
-#include "settle/scan.h"
 
 /* The arguments must outlive the result, which is freed with free(3).  Exits if there is no memory. */
 struct peek *peek_new(const struct consume *what, const struct consume_plan *plan, const struct scan *scan,

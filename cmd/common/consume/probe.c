@@ -117,7 +117,7 @@ probe_deadline(void)
 void
 probe_save(const struct scan *scan, bool lost)
 {
-	if (tail.save_at < 0 || (rmq_now() < tail.save_at && !lost && scan->ending < ENDING_STOPPED))
+	if (tail.save_at < 0 || (rmq_now() < tail.save_at && !lost && scan->stage < SCAN_STOPPED))
 		return;
 	tail.save_at = -1;
 	tail.seeking = false;

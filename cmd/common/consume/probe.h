@@ -13,7 +13,7 @@
 #define CONSUME_PROBE_H
 
 #include "consume/stream.h"
-#include "settle/scan.h"
+#include "scan/scan.h"
 
 /* Subscribes the extra consumers; call after the main ones.  A probe reads queue (its number % nqueues). */
 void	probe_start(struct rmq *mq, const struct consume *what, const struct consume_plan *plan);

@@ -21,7 +21,7 @@ struct held_message {
 	bool			 needs_copy;	/* any requeue may drop the message; if false, basic.nack is safe */
 	bool			 moving;	/* see unsettled_moving() */
 	bool			 optional;	/* unsettled_replace() asked for the copy, so its failure is no error */
-	bool			 written_ahead;	/* see settle/safeguard.h */
+	bool			 written_ahead;	/* see scan/safeguard.h */
 	bool			 given_up;	/* its copy has failed, and it is saved if a requeue may drop it */
 	struct outbox_message	*copy;		/* the one in flight, or NULL */
 };

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* See settle/transit.h. */
-#include "settle/transit.h"
+/* See scan/transit.h. */
+#include "scan/transit.h"
 
 enum { REVIEW_MS = 1000 };
 

@@ -10,8 +10,8 @@
  * channel in doubt.  It also halves the session's window, and an overfull quorum queue takes only the first window of
  * copies before it refuses the rest.
  */
-#ifndef SETTLE_COPY_TEST_H
-#define SETTLE_COPY_TEST_H
+#ifndef SCAN_COPY_TEST_H
+#define SCAN_COPY_TEST_H
 
 #include <rmq.h>
 

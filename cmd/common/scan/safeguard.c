@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* See settle/safeguard.h. */
+/* See scan/safeguard.h. */
 #include <sys/param.h>
 
 #include <inttypes.h>
@@ -7,10 +7,10 @@
 
 #include "connect/connect.h"
 #include "loop/loop.h"
-#include "settle/recount.h"
+#include "scan/recount.h"
+#include "scan/safeguard.h"
+#include "scan/transit.h"
 #include "settle/rescue.h"
-#include "settle/safeguard.h"
-#include "settle/transit.h"
 #include "tool/memory.h"
 #include "tool/plural.h"
 #include "tool/tool.h"
@@ -30,7 +30,7 @@ struct risk {
 };
 
 struct safeguard {
-	const struct browse_config *config;
+	const struct scan_config *config;
 	struct rmq	*mq;
 	const struct browse *browse;
 	struct unsettled *unsettled;
@@ -48,7 +48,7 @@ struct safeguard {
 };
 
 struct safeguard *
-safeguard_new(const struct browse_config *config, struct rmq *mq, const struct rmq_config *session,
+safeguard_new(const struct scan_config *config, struct rmq *mq, const struct rmq_config *session,
     const struct browse *browse, struct unsettled *unsettled)
 {
 	struct safeguard *g = calloc(1, sizeof *g + config->nqueues * sizeof *g->risks);

@@ -2,7 +2,7 @@
 /* See cutoff.h. */
 #include <sys/param.h>
 
-#include "settle/cutoff.h"
+#include "scan/cutoff.h"
 
 enum { BUDGET_SLACK = 1000 };	/* extra deliveries allowed, so that a burst does not end the scan of a short queue */
 

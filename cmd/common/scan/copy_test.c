@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* See settle/copy_test.h. */
+/* See scan/copy_test.h. */
 #include <sys/param.h>
 
 #include <stdio.h>
@@ -9,7 +9,7 @@
 #include <rmq_tuning.h>
 
 #include "loop/status.h"
-#include "settle/copy_test.h"
+#include "scan/copy_test.h"
 #include "settle/outbox.h"
 #include "settle/wear.h"
 #include "tool/tool.h"

@@ -7,8 +7,8 @@
  * another session, as messages go back in order only when theirs is closed.  They can overtake the requeues, so they
  * are repeated for a while if messages are missing.  That also shows how fast others, or a time to live, take some.
  */
-#ifndef SETTLE_RECOUNT_H
-#define SETTLE_RECOUNT_H
+#ifndef SCAN_RECOUNT_H
+#define SCAN_RECOUNT_H
 
 #include <rmq.h>
 

@@ -13,8 +13,8 @@
  * the bound.  In a move it does if the queue has no other consumer and it comes before the first deliveries, as after
  * a dry run.  Nor does AMQP reveal whether a classic queue has priorities; it is taken to have them.
  */
-#ifndef SETTLE_CUTOFF_H
-#define SETTLE_CUTOFF_H
+#ifndef SCAN_CUTOFF_H
+#define SCAN_CUTOFF_H
 
 #include <stdint.h>
 

@@ -15,32 +15,10 @@
 
 #include <rmq.h>
 
-enum { BROWSE_DEFAULT_LIMIT = UINT16_MAX, BROWSE_MAX_LIMIT = INT32_MAX };
-
-struct browse_config {
-	const char *const *queues;	/* queue names, indexed by the consumer's number */
-	size_t		 nqueues;
-	uint64_t	 limit;		/* the most unacknowledged deliveries for each queue */
-	uint16_t	 prefetch;	/* the most deliveries per subscription, and being processed; at most `limit' */
-	bool		 fixed;		/* every subscription gets the whole prefetch, instead of growing from 1 */
-	bool		 peeks;		/* the scan only looks at messages, and takes none; see cutoff.h */
-	/* Messages are selected by a filter, so the scan stops at later arrivals even if it has skipped nothing. */
-	bool		 filters;
-	bool		 follows;	/* the scan goes on with later arrivals, and never counts the queues itself */
-	int64_t		 timeout;	/* ms that the user has given to --timeout, if positive; see copy_test_new() */
-};
-
-struct browse_progress {
-	int64_t		 length;	/* messages in the queue when the scan began; -1: unknown */
-	uint64_t	 deliveries;	/* on this connection */
-	uint64_t	 surplus;	/* deliveries that came after the scan's end or limit, and are not examined */
-	bool		 complete;	/* the scan has reached its end */
-	bool		 gave_up;	/* the scan ended although messages from before its start may be left */
-	bool		 exhausted;	/* no further delivery is expected, so the queue can be counted at once */
-};
+#include "settle/extent.h"
 
 /* `mq' and the queue names must outlive the result.  Exits if there is no memory. */
-struct browse *browse_new(const struct browse_config *config, struct rmq *mq, const struct rmq_config *session);
+struct browse *browse_new(const struct scan_config *config, struct rmq *mq, const struct rmq_config *session);
 void	browse_free(struct browse *b);
 uint16_t browse_first_page(const struct browse *b);	/* the prefetch for rmq_consume() */
 /* Likewise for rmq_consume().  `messages' is the most that the scan can get, as far as the caller knows. */
@@ -77,7 +55,7 @@ bool	browse_pausing(const struct browse *b);
  * could be included both in that count and in the deliveries.
  */
 bool	browse_defers_acks(const struct browse *b);
-struct browse_progress browse_progress(const struct browse *b, unsigned consumer);
+struct scan_progress browse_progress(const struct browse *b, unsigned consumer);
 /* True if the broker has raised a memory alarm.  The caller must then stop. */
 bool	browse_alarmed(const struct browse *b);
 /* True if a quorum queue may have unsettled deliveries.  A caller that ends now must report SCAN_ABANDONED. */

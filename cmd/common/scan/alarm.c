@@ -4,7 +4,7 @@
 
 #include "connect/connect.h"
 #include "loop/loop.h"
-#include "settle/alarm.h"
+#include "scan/alarm.h"
 #include "tool/tool.h"
 
 enum {

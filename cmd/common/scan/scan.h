@@ -17,30 +17,23 @@
  *
  * A receiver that takes its messages ends in the same way, with no queue to browse.
  */
-#ifndef SETTLE_SCAN_H
-#define SETTLE_SCAN_H
+#ifndef SCAN_SCAN_H
+#define SCAN_SCAN_H
 
-#include "settle/browse.h"
-#include "settle/copy_test.h"
-#include "settle/safeguard.h"
+#include "scan/browse.h"
+#include "scan/copy_test.h"
+#include "scan/safeguard.h"
 #include "settle/unsettled.h"
-
-/*
- * The stage of a scan's end, which only advances, except to make room in a full queue.  At ENDING_STOPPED no more
- * deliveries can come.  At ENDING_COUNTING the broker has confirmed the close, and the scan looks for losses.  At
- * ENDING_CLOSED that is done too, or the broker is gone.
- */
-enum ending { ENDING_NOT, ENDING_STOPPING, ENDING_STOPPED, ENDING_CLOSING, ENDING_COUNTING, ENDING_CLOSED };
 
 /* Read-only outside scan.c. */
 struct scan {
-	struct browse_config config;
+	struct scan_config config;
 	struct rmq	*mq;
 	struct browse	*browse;
 	struct unsettled *unsettled;	/* the held deliveries; freed by scan_finish() */
 	struct copy_test *copy_test;	/* also freed by scan_finish() */
 	struct safeguard *safeguard;	/* likewise */
-	enum ending	 ending;
+	enum scan_stage	 stage;
 	int64_t		 cancel_at;	/* when a postponed cancel of the consumers is due; -1: none is */
 	bool		 drained;	/* the scan stopped because it reached the end of its queues */
 	bool		 resume_due;	/* a page ended while the scan was suspended, and its RMQ_STOPPED is put off */
@@ -55,11 +48,8 @@ struct scan {
 	} *rest;
 };
 
-enum scan_purpose { SCAN_TAKES, SCAN_EXAMINES, SCAN_COUNTS };	/* all but the first want every message */
-
-/* `browsing' says that the caller requeues messages on purpose, as a peek does.  Exits if there is no memory. */
-void	scan_init(struct scan *s, const struct browse_config *config, struct rmq *mq, const struct rmq_config *session,
-	    bool browsing);
+/* Exits if there is no memory. */
+void	scan_init(struct scan *s, const struct scan_config *config, struct rmq *mq, const struct rmq_config *session);
 void	scan_free(struct scan *s);
 
 /* Call for each session event except deliveries.  Returns true if the event was meant only for the scan. */
@@ -91,7 +81,7 @@ void	scan_report(const struct scan *s, enum scan_purpose purpose);
 static inline bool
 scan_stopping(const struct scan *s)
 {
-	return s->ending >= ENDING_STOPPING;
+	return s->stage >= SCAN_STOPPING;
 }
 
 /* Whether the test of copies holds up the next page, so that a lack of deliveries says nothing about the queues. */

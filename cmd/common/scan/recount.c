@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-/* See settle/recount.h. */
+/* See scan/recount.h. */
 #include <sys/param.h>
 
 #include <rmq_probe.h>
 #include <rmq_tuning.h>
 
-#include "settle/recount.h"
+#include "scan/recount.h"
 
 enum {
 	WATCH_MS = 1000,

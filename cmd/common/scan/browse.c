@@ -10,9 +10,9 @@
 #include "connect/read_only.h"
 #include "connect/version.h"
 #include "loop/loop.h"
-#include "settle/alarm.h"
-#include "settle/browse.h"
-#include "settle/cutoff.h"
+#include "scan/alarm.h"
+#include "scan/browse.h"
+#include "scan/cutoff.h"
 #include "settle/wear.h"
 #include "tool/memory.h"
 #include "tool/tool.h"
@@ -41,7 +41,7 @@ struct cursor {
 };
 
 struct browse {
-	struct browse_config config;
+	struct scan_config config;
 	struct rmq	*mq;
 	struct alarm	*alarm;
 	uint64_t	 in_flight;
@@ -93,7 +93,7 @@ restart(struct browse *b)
 }
 
 struct browse *
-browse_new(const struct browse_config *config, struct rmq *mq, const struct rmq_config *session)
+browse_new(const struct scan_config *config, struct rmq *mq, const struct rmq_config *session)
 {
 	struct browse *b = calloc(1, sizeof *b + config->nqueues * sizeof *b->cursors);
 
@@ -409,17 +409,17 @@ browse_defers_acks(const struct browse *b)
 	return b->config.filters && !b->count_answered && b->cursors[0].deliveries > 0;
 }
 
-struct browse_progress
+struct scan_progress
 browse_progress(const struct browse *b, unsigned consumer)
 {
 	const struct cursor *c;
 	int64_t length;
 
 	if (consumer >= b->config.nqueues)
-		return (struct browse_progress){ .length = -1 };
+		return (struct scan_progress){ .length = -1 };
 	c = &b->cursors[consumer];
 	length = c->cutoff.length;
-	return (struct browse_progress){ .length = length, .deliveries = c->deliveries, .surplus = c->surplus,
+	return (struct scan_progress){ .length = length, .deliveries = c->deliveries, .surplus = c->surplus,
 	    .complete = is_complete(c), .gave_up = is_complete(c) && !c->cutoff.complete, .exhausted = is_complete(c) ||
 	    (length >= 0 && c->deliveries == smaller((uint64_t)length, b->config.limit)) };
 }

@@ -14,16 +14,16 @@
  *
  * The exhausted dead letters that a scan may yet take have a file of their own; see transit.h.
  */
-#ifndef SETTLE_SAFEGUARD_H
-#define SETTLE_SAFEGUARD_H
+#ifndef SCAN_SAFEGUARD_H
+#define SCAN_SAFEGUARD_H
 
-#include "settle/browse.h"
+#include "scan/browse.h"
 #include "settle/unsettled.h"
 
 struct safeguard;
 
 /* The arguments must outlive the result.  Exits if there is no memory. */
-struct safeguard *safeguard_new(const struct browse_config *config, struct rmq *mq, const struct rmq_config *session,
+struct safeguard *safeguard_new(const struct scan_config *config, struct rmq *mq, const struct rmq_config *session,
 	    const struct browse *browse, struct unsettled *unsettled);
 
 void	safeguard_delivered(struct safeguard *g, const struct rmq_delivery *d, const char *queue);	/* once added */

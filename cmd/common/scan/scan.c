@@ -10,16 +10,15 @@
 #include "loop/limits.h"
 #include "loop/link.h"
 #include "loop/loop.h"
-#include "settle/scan.h"
+#include "scan/scan.h"
 #include "tool/memory.h"
 #include "tool/tool.h"
 
 void
-scan_init(struct scan *s, const struct browse_config *config, struct rmq *mq, const struct rmq_config *session,
-    bool browsing)
+scan_init(struct scan *s, const struct scan_config *config, struct rmq *mq, const struct rmq_config *session)
 {
 	*s = (struct scan){ .config = *config, .mq = mq, .browse = browse_new(config, mq, session),
-	    .unsettled = unsettled_new(session, mq, browsing),
+	    .unsettled = unsettled_new(session, mq, config->requeues),
 	    .copy_test = copy_test_new(session, mq, config->timeout), .cancel_at = -1 };
 	s->safeguard = safeguard_new(&s->config, mq, session, s->browse, s->unsettled);
 	if ((s->rest = calloc(config->nqueues + 1, sizeof *s->rest)) == NULL)
@@ -56,13 +55,13 @@ scan_event(struct scan *s, const struct rmq_event *e)
 		unsettled_lost(s->unsettled);
 	}
 	if (e->type == RMQ_LOST && scan_stopping(s))
-		s->ending = s->ending >= ENDING_CLOSING ? ENDING_CLOSED : ENDING_STOPPED;
+		s->stage = s->stage >= SCAN_CLOSING ? SCAN_CLOSED : SCAN_STOPPED;
 	else if (e->type == RMQ_STOPPED && scan_stopping(s))
-		s->ending = MAX(s->ending, ENDING_STOPPED);
+		s->stage = MAX(s->stage, SCAN_STOPPED);
 	else if (e->type == RMQ_STOPPED)
 		rmq_resume_consuming(s->mq);
 	else if (e->type == RMQ_CLOSED)
-		s->ending = safeguard_needs_count(s->safeguard) ? ENDING_COUNTING : ENDING_CLOSED;
+		s->stage = safeguard_needs_count(s->safeguard) ? SCAN_COUNTING : SCAN_CLOSED;
 	return false;
 }
 
@@ -139,9 +138,9 @@ scan_run(struct scan *s)
 		rmq_keep_deliveries(s->mq);
 	safeguard_sync(s->safeguard);
 	unsettled_run(s->unsettled, rmq_now());
-	if (s->ending == ENDING_COUNTING && safeguard_count_after(s->safeguard))
-		s->ending = ENDING_CLOSED;
-	if (s->cancel_at >= 0 && (rmq_now() >= s->cancel_at || s->ending >= ENDING_STOPPED)) {
+	if (s->stage == SCAN_COUNTING && safeguard_count_after(s->safeguard))
+		s->stage = SCAN_CLOSED;
+	if (s->cancel_at >= 0 && (rmq_now() >= s->cancel_at || s->stage >= SCAN_STOPPED)) {
 		s->cancel_at = -1;
 		rmq_stop_consuming(s->mq);
 	}
@@ -156,7 +155,7 @@ scan_prepare(const struct scan *s, struct rmq *sessions[static 2])
 
 	sessions[0] = testing != NULL ? testing : copies_session(unsettled_copies(s->unsettled));
 	sessions[1] = scan_stopping(s) ? NULL : browse_session(s->browse);
-	if (s->ending == ENDING_COUNTING) {
+	if (s->stage == SCAN_COUNTING) {
 		sessions[1] = safeguard_session(s->safeguard);
 		return loop_earlier(deadline, safeguard_deadline(s->safeguard));
 	}
@@ -166,7 +165,7 @@ scan_prepare(const struct scan *s, struct rmq *sessions[static 2])
 void
 scan_counted(struct scan *s, unsigned queue, uint32_t messages, bool shared)
 {
-	struct browse_progress p = browse_progress(s->browse, queue);
+	struct scan_progress p = browse_progress(s->browse, queue);
 
 	if (queue < s->config.nqueues)
 		s->rest[queue] = (struct scan_rest){ .ready = p.surplus + (p.complete ? messages : 0),
@@ -185,7 +184,7 @@ scan_stop(struct scan *s, int64_t cancel_at)
 {
 	if (scan_stopping(s))
 		return;
-	s->ending = ENDING_STOPPING;
+	s->stage = SCAN_STOPPING;
 	s->cancel_at = cancel_at;
 	copy_test_stopping(s->copy_test);
 	end_page(s);
@@ -227,10 +226,10 @@ make_room(struct scan *s)
 	if (s->making_room && copies_idle(copies)) {
 		rmq_stop_consuming(s->mq);
 		s->making_room = false;
-	} else if (!s->making_room && s->ending == ENDING_STOPPED && copies_refused(copies) && raise_prefetches(s)) {
+	} else if (!s->making_room && s->stage == SCAN_STOPPED && copies_refused(copies) && raise_prefetches(s)) {
 		rmq_resume_consuming(s->mq);
 		unsettled_hold_rest(s->unsettled);
-		s->ending = ENDING_STOPPING;
+		s->stage = SCAN_STOPPING;
 		s->making_room = true;
 	}
 }
@@ -242,7 +241,7 @@ scan_requeue(struct scan *s, bool connected)
 	struct copies *copies = unsettled_copies(s->unsettled);
 
 	make_room(s);
-	if (s->ending != ENDING_STOPPED)
+	if (s->stage != SCAN_STOPPED)
 		return false;
 	if (!s->requeuing)
 		copy_test_require(s->copy_test, safeguard_any_exhausted(s->safeguard));
@@ -261,7 +260,7 @@ scan_requeue(struct scan *s, bool connected)
 void
 scan_disconnect(struct scan *s, bool connected)
 {
-	s->ending = connected ? ENDING_CLOSING : ENDING_CLOSED;
+	s->stage = connected ? SCAN_CLOSING : SCAN_CLOSED;
 	if (connected)
 		rmq_close(s->mq);
 }
@@ -280,7 +279,7 @@ scan_finish(struct scan *s, bool interrupted)
 	s->dropped = unsettled_dropped(s->unsettled);
 	unsettled_free(s->unsettled);
 	copy_test_free(s->copy_test);
-	s->ending = MAX(s->ending, ENDING_STOPPING);
+	s->stage = MAX(s->stage, SCAN_STOPPING);
 }
 
 void

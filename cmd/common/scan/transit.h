@@ -5,8 +5,8 @@
  * They wait for a rate, a command or the target's confirm, and a kill would drop them (see wear.h).  Most are soon
  * acknowledged, so their file is reviewed once a second, and replaced if at least half of it is no longer needed.
  */
-#ifndef SETTLE_TRANSIT_H
-#define SETTLE_TRANSIT_H
+#ifndef SCAN_TRANSIT_H
+#define SCAN_TRANSIT_H
 
 #include "settle/rescue.h"
 #include "settle/unsettled.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* What a scan of a quorum queue concludes from a consumer timeout. */
 #include "peer.h"
-#include "settle/scan.h"
+#include "scan/scan.h"
 
 static const char *const queue = "q";
 static struct peer source;
@@ -21,8 +21,8 @@ time_out_scan(void **state)
 {
 	(void)state;
 	peer_open(&source, &(struct rmq_config){ 0 });
-	scan_init(&scan, &(struct browse_config){ .queues = &queue, .nqueues = 1, .limit = 10, .prefetch = 10 },
-	    source.mq, &source.config, true);
+	scan_init(&scan, &(struct scan_config){ .queues = &queue, .nqueues = 1, .limit = 10, .prefetch = 10,
+	    .requeues = true }, source.mq, &source.config);
 	rmq_consume(source.mq, &(struct rmq_consumer){ .queue = queue, .prefetch = 1, .browse = true });
 	peer_handshake(&source);
 	peer_channel(&source);

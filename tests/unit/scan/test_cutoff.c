@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* Scans of a simulated classic queue, with random priorities, arrivals and counts. */
 #include "peer.h"
+#include "scan/cutoff.h"
 #include "seeded.h"
-#include "settle/cutoff.h"
 
 enum { MAX_OLD = 60, MAX_MESSAGES = 200, ROUNDS = 3000 };
 
