@@ -9,16 +9,15 @@
 #ifndef EXPECT_BROWSER_H
 #define EXPECT_BROWSER_H
 
-#include <rmq.h>
-
+#include "driver/driver.h"
 #include "expect/result.h"
 
 struct browser;
 
-/* Starts to consume from the queue.  The arguments must outlive the browser.  `timeout' is for the scan. */
-struct browser *browser_open(struct rmq *mq, const struct rmq_config *config, const char *queue, int64_t timeout);
+struct scan_config browser_scan(const char *const *queue, int64_t timeout);	/* for the driver */
+struct browser *browser_open(struct driver *driver);	/* starts to consume from the queue; free(3) the result */
 /*
- * Call this with every event of the session.  Returns false if the test should ignore the event, because it is a
+ * Call this with each event that the sink gets.  Returns false if the test should ignore the event, because it is a
  * message of the backlog or the reply to one of the browser's own requests.
  */
 bool	browser_event(struct browser *browser, const struct rmq_event *event);
@@ -32,22 +31,5 @@ bool	browser_is_shared(const struct browser *browser);	/* whether the queue had 
  * cannot be watched.  Returns the next deadline, or -1.
  */
 int64_t	browser_run(struct browser *browser, struct result *result);
-/*
- * Call this before every poll.  Asks for more messages, and records a failure in `result' if the broker has a memory
- * alarm.  Stores further sessions to poll in `sessions'.  Returns a deadline, or -1.
- */
-int64_t	browser_prepare(struct browser *browser, struct result *result, struct rmq *sessions[static 2]);
-
-struct browser_end {
-	int	 signal;		/* that arrived meanwhile, or 0 */
-	bool	 closed;		/* the session is closed; otherwise the caller must close it */
-	bool	 may_have_dropped;	/* a line has said so, and has named any backup */
-};
-
-/*
- * Requeues all messages and frees the browser.  Records a failure in `result' if the queue may drop a message.  Only a
- * second signal cuts the wait short; `signalled' says that the first has already arrived.
- */
-struct browser_end browser_close(struct browser *browser, struct result *result, bool signalled);
 
 #endif

@@ -104,15 +104,15 @@ report_deaf(struct watch *w)
 	const struct rmq_error *error = rmq_error(w->mq);
 	bool lacks_exchange = w->what->queue == NULL && error->code == REPLY_NOT_FOUND;
 
-	if (!w->link.was_up && lacks_exchange)
+	if (!w->driver.link.was_up && lacks_exchange)
 		result_fail(&w->result, status_of(error->status), "%s; declare it beforehand as the tested program "
 		    "would%s: rmq exchange declare NAME TYPE, and --transient unless it is durable", error->text,
 		    connect_same_options(ADVISED_HERE));
-	else if (!w->link.was_up)
+	else if (!w->driver.link.was_up)
 		result_fail(&w->result, status_of(error->status), "%s", error->text);
 	else
 		result_fail(&w->result, EX_TEMPFAIL, "the test is incomplete, as messages may have been missed: %s",
-		    rmq_failed(w->mq) ? error->text : w->link.lost);
+		    rmq_failed(w->mq) ? error->text : w->driver.link.lost);
 }
 
 static void

@@ -10,18 +10,17 @@
 #include "expect/result.h"
 #include "expect/routing.h"
 #include "expect/sighting.h"
-#include "loop/link.h"
 #include "match/hooks.h"
 
 struct watch {
 	const struct expect *what;
 	const struct traits *traits;
 	struct rmq	*mq;
-	struct link	 link;
+	struct driver	 driver;
 	struct command	 command;
 	struct hooks	*judge;		/* NULL: none */
 	struct browser	*browser;	/* NULL: an exchange is watched */
-	struct browser_end left;	/* once the browser is closed */
+	bool		 leaving;	/* the test is over, and the driver ends its run */
 	enum routing	 routing;	/* of the watched exchange */
 	struct drain	 drain;
 	struct result	 result;	/* a reason in it ends the test */

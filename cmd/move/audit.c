@@ -20,19 +20,19 @@ acks_sent(const struct mover *m)
 static uint64_t
 unchecked_acks(const struct mover *m)
 {
-	return MIN(acks_sent(m) - m->audit.checked.acks, m->scan.config.prefetch);
+	return MIN(acks_sent(m) - m->audit.checked.acks, m->source.config.scan.prefetch);
 }
 
 static bool
 can_count(const struct mover *m)
 {
-	return m->counted && !m->audit.denied && m->source_link.up && m->scan.stage < SCAN_CLOSING;
+	return m->counted && !m->audit.denied && m->source.link.up && m->source.stage < DRIVER_CLOSING;
 }
 
 bool
 audit_pending(const struct mover *m)
 {
-	return can_count(m) && m->give_up_at < 0 && m->to->nacks > m->audit.checked.nacks;
+	return can_count(m) && m->source.give_up_at < 0 && m->to->nacks > m->audit.checked.nacks;
 }
 
 static bool
@@ -47,11 +47,11 @@ audit_time(const struct mover *m)
 {
 	const struct audit *a = &m->audit;
 
-	if (!can_count(m) || m->empty.waiting > 0 || browse_pausing(m->scan.browse))
+	if (!can_count(m) || m->empty.waiting > 0 || driver_is_between_pages(&m->source))
 		return -1;
 	if (audit_pending(m) || may_await_retry(m))
 		return a->asked_at + NACK_INTERVAL_MS;
-	if (!scan_stopping(&m->scan) && unchecked_acks(m) > 0)
+	if (!driver_stopping(&m->source) && unchecked_acks(m) > 0)
 		return a->asked_at + ACK_INTERVAL_MS;
 	return -1;
 }
@@ -106,10 +106,10 @@ check_growth(struct mover *m, uint32_t ready)
 	if (added <= a->added || !blames_target(m, grew_with_nacks))
 		return;
 	a->added = added;
-	if (!scan_stopping(&m->scan) && has_messages_left(m))
+	if (!driver_stopping(&m->source) && has_messages_left(m))
 		a->stopped_early = true;
 	target_stop_retrying(m->to);
-	move_stop(m);
+	driver_stop(&m->source);
 }
 
 void
@@ -120,7 +120,7 @@ audit_answered(struct mover *m, const struct rmq_event *answer)
 	a->checked.nacks = a->asked.nacks;
 	a->denied = answer->count == RMQ_COUNT_NONE;
 	if (answer->count == RMQ_COUNT_UNKNOWN) {
-		if (a->unknown_since == 0 && !scan_stopping(&m->scan))
+		if (a->unknown_since == 0 && !driver_stopping(&m->source))
 			a->unknown_since = rmq_now();
 		return;
 	}
@@ -146,7 +146,7 @@ audit_delivered(struct mover *m, const struct rmq_delivery *d)
 static bool
 acks_were_kept(const struct mover *m)
 {
-	const struct link *link = &m->source_link;
+	const struct link *link = &m->source.link;
 
 	/* A new channel, which can hit a limit, is opened only after a cancel that has followed all acks. */
 	if (link->cause == RMQ_REFUSAL_LIMIT)
@@ -167,7 +167,7 @@ audit_lost(struct mover *m)
 	if (m->to->ops->effect != NULL && !acks_were_kept(m)) {
 		a->lost_acks += unchecked_acks(m);
 		/* Those messages will be redelivered.  After a lost connection, move_disown() accounts for that. */
-		if (m->source_link.taken_back)
+		if (m->source.link.taken_back)
 			repeats_expect(&m->repeats, unchecked_acks(m));
 	}
 	a->checked.acks = acks_sent(m);
@@ -177,7 +177,7 @@ audit_lost(struct mover *m)
 uint64_t
 audit_unverified(const struct mover *m)
 {
-	bool has_answered = m->audit.unknown_since == 0 && m->scan.stage >= SCAN_CLOSED;
+	bool has_answered = m->audit.unknown_since == 0 && m->source.stage >= DRIVER_CLOSED;
 
 	return has_answered ? 0 : unchecked_acks(m);
 }

@@ -14,7 +14,7 @@ move_fail(struct mover *m, int status, const char *fmt, ...)
 	char text[1024];
 	va_list ap;
 
-	move_stop(m);
+	driver_stop(&m->source);
 	if (status == m->status)
 		return;
 	va_start(ap, fmt);
@@ -22,13 +22,6 @@ move_fail(struct mover *m, int status, const char *fmt, ...)
 	va_end(ap);
 	tool_warn("%s", text);
 	m->status = m->status != EX_OK ? m->status : status;
-}
-
-void
-move_stop(struct mover *m)
-{
-	m->to->stopping = true;
-	scan_stop(&m->scan, -1);
 }
 
 /* A dry run has given each delivery to the scan on its arrival.  A message that failed may have a transformed body. */
@@ -39,13 +32,7 @@ move_hold(struct mover *m, const struct rmq_delivery *d, enum move_stay reason)
 
 	move_ledger_hold(&m->ledger, reason);
 	if (!m->plan->dry_run)
-		scan_hold(&m->scan, d->tag, has_failed && hooks_options()->transform != NULL ? NULL : d);
-}
-
-bool
-move_is_late(const struct mover *m)
-{
-	return m->end_at >= 0 && rmq_now() >= m->end_at;
+		driver_hold(&m->source, d->tag, has_failed && hooks_options()->transform != NULL ? NULL : d);
 }
 
 uint64_t

@@ -45,7 +45,7 @@ bool	consumers_may_close(struct consumers *all, bool linger);
 /* Returns the consumer whose queue the refusal names, or else `asked'. On the next channel it subscribes first. */
 struct consumer *consumers_refused(struct consumers *all, struct consumer *asked, const struct refusal *r);
 void	consumers_limited(struct consumers *all);	/* call when the broker refuses more consumers on a channel */
-void	consumers_replies_exceeded(struct consumers *all);	/* call when the broker had too much to write; see gets.h */
+void	consumers_replies_exceeded(struct consumers *all);	/* call when the broker had too much to write */
 void	consumers_reset(struct consumers *all, bool connection_lost);
 
 /* When the next idle check is due.  `active_at' is the time of the last delivery, or when the channel became ready. */

@@ -133,7 +133,7 @@ bookmark_start(struct rmq *mq)
 		rmq_read_from(mq, 0, next_offset());
 }
 
-/* The subscription begins anew when this one has ended: see scan_event(). */
+/* The subscription begins anew when this one has ended: see driver_scan_event(). */
 static void
 read_again(struct rmq *mq)
 {

@@ -31,7 +31,7 @@ struct search {
 };
 
 struct lookback {
-	const struct scan *scan;
+	struct driver *driver;
 	const char *const *queues;
 	unsigned	 nqueues;
 	int64_t		 count;		/* the N of --offset -N */
@@ -54,12 +54,12 @@ choose_consumers(const struct lookback *l, unsigned source)
 {
 	const struct search *s = &l->searches[source];
 
-	rmq_exclude(l->scan->mq, source, s->stage != FOUND);
-	rmq_exclude(l->scan->mq, 2 * l->nqueues + source, s->stage != READING);
+	rmq_exclude(l->driver->mq, source, s->stage != FOUND);
+	rmq_exclude(l->driver->mq, 2 * l->nqueues + source, s->stage != READING);
 }
 
 struct lookback *
-lookback_new(const struct scan *scan, const struct consume *what, struct stream *streams)
+lookback_new(struct driver *driver, const struct consume *what, struct stream *streams)
 {
 	unsigned n = (unsigned)what->nqueues;
 	struct lookback *l;
@@ -68,12 +68,12 @@ lookback_new(const struct scan *scan, const struct consume *what, struct stream 
 		return NULL;
 	if ((l = calloc(1, sizeof *l + n * sizeof *l->searches)) == NULL)
 		tool_fail(EX_OSERR, "cannot receive: out of memory");
-	*l = (struct lookback){ scan, what->queues, n, stream_lookback(), streams };
+	*l = (struct lookback){ driver, what->queues, n, stream_lookback(), streams };
 	for (unsigned i = 0; i < n; i++)
-		stream_subscribe(scan->mq, (struct rmq_consumer){ l->queues[i], 1, .needs_stream = true }, "next");
+		stream_subscribe(driver->mq, (struct rmq_consumer){ l->queues[i], 1, .needs_stream = true }, "next");
 	for (unsigned i = 0; i < n; i++) {
 		l->searches[i] = (struct search){ .reading_since = -1, .first_new = INT64_MAX };
-		stream_subscribe(scan->mq, (struct rmq_consumer){ l->queues[i], PREFETCH }, "last");
+		stream_subscribe(driver->mq, (struct rmq_consumer){ l->queues[i], PREFETCH }, "last");
 		choose_consumers(l, i);
 	}
 	return l;
@@ -84,10 +84,10 @@ lookback_delivered(struct lookback *l, const struct rmq_delivery *d)
 {
 	unsigned source = d->consumer % l->nqueues;
 	struct search *s = &l->searches[source];
-	int64_t offset = stream_offset_of(l->scan->mq, d);
+	int64_t offset = stream_offset_of(l->driver->mq, d);
 
-	if (rmq_queue_type(l->scan->mq, d->consumer) != RMQ_QUEUE_STREAM) {
-		scan_add(l->scan, d, l->queues[source]);
+	if (rmq_queue_type(l->driver->mq, d->consumer) != RMQ_QUEUE_STREAM) {
+		driver_track(l->driver, d);
 	} else if (d->consumer < 2 * l->nqueues) {
 		s->first_new = offset >= 0 ? MIN(offset, s->first_new) : s->first_new;
 		s->held_tag = d->tag;
@@ -99,7 +99,7 @@ lookback_delivered(struct lookback *l, const struct rmq_delivery *d)
 		if (s->stage == READING)
 			set_stage(l, source, CLOSING);
 		choose_consumers(l, source);
-		unsettled_ack(l->scan->unsettled, d->tag);
+		unsettled_ack(l->driver->unsettled, d->tag);
 	}
 }
 
@@ -111,7 +111,7 @@ start_at_end(struct lookback *l, unsigned source)
 	uint64_t start = (uint64_t)MAX(end - l->count, 0);
 
 	set_stage(l, source, FOUND);
-	rmq_read_from(l->scan->mq, source, start);
+	rmq_read_from(l->driver->mq, source, start);
 	if (bookmark_lacks_position())
 		bookmark_set_position(start);
 }
@@ -120,7 +120,7 @@ start_at_end(struct lookback *l, unsigned source)
 static bool
 is_silent(const struct lookback *l, const struct search *s, int64_t ms)
 {
-	return s->reading_since >= 0 && rmq_now() >= s->reading_since + ms + 2 * rmq_answer_time(l->scan->mq);
+	return s->reading_since >= 0 && rmq_now() >= s->reading_since + ms + 2 * rmq_answer_time(l->driver->mq);
 }
 
 /* A stream that seems empty is not searched again after a reconnect, which would skip what is published meanwhile. */
@@ -128,7 +128,7 @@ static void
 on_lost(struct lookback *l, unsigned source)
 {
 	struct search *s = &l->searches[source];
-	bool may_be_empty = s->counted_empty && rmq_window(l->scan->mq, 2 * l->nqueues + source).owed == 0;
+	bool may_be_empty = s->counted_empty && rmq_window(l->driver->mq, 2 * l->nqueues + source).owed == 0;
 
 	if (may_be_empty && (is_silent(l, s, STREAM_QUIET_MS) || (s->stage == CLOSING && s->chunk_end == 0)))
 		start_at_end(l, source);
@@ -147,12 +147,12 @@ lookback_event(struct lookback *l, const struct rmq_event *e)
 		if (e->type == RMQ_LOST) {
 			on_lost(l, i);
 		} else if (e->type == RMQ_READY && s->stage == CHECKING && s->cookie == 0) {
-			s->cookie = rmq_look_at_queue(l->scan->mq, l->queues[i]);
+			s->cookie = rmq_look_at_queue(l->driver->mq, l->queues[i]);
 		} else if (e->type == RMQ_ANSWERED && e->cookie == s->cookie) {
 			s->cookie = 0;
 			s->counted_empty = e->messages == 0;
 			s->kind = e->consumers > 0 ? KIND_QUEUE : KIND_STREAM;
-			if (s->kind == KIND_STREAM && !scan_stopping(l->scan))
+			if (s->kind == KIND_STREAM && !driver_stopping(l->driver))
 				set_stage(l, i, READING);
 			return true;
 		}
@@ -164,16 +164,16 @@ static void
 advance(struct lookback *l, unsigned source)
 {
 	struct search *s = &l->searches[source];
-	struct rmq *mq = l->scan->mq;
+	struct rmq *mq = l->driver->mq;
 	unsigned at_last = 2 * l->nqueues + source;
 	uint16_t prefetch = rmq_window(mq, at_last).prefetch;	/* 1 after a long message was lost */
 	bool closed;
 
-	if (is_silent(l, s, scan_stopping(l->scan) ? STREAM_QUIET_MS : STREAM_FIRST_MESSAGE_MS))
+	if (is_silent(l, s, driver_stopping(l->driver) ? STREAM_QUIET_MS : STREAM_FIRST_MESSAGE_MS))
 		set_stage(l, source, CLOSING);
 	closed = s->stage == CLOSING && !rmq_window(mq, at_last).subscribed;
 	if (((s->stage == READING || s->stage == CLOSING) && s->first_new < INT64_MAX) ||
-	    (closed && (s->deliveries < prefetch || s->chunk_end == 0 || scan_stopping(l->scan)))) {
+	    (closed && (s->deliveries < prefetch || s->chunk_end == 0 || driver_stopping(l->driver)))) {
 		start_at_end(l, source);
 	} else if (closed) {
 		rmq_read_from(mq, at_last, (uint64_t)s->chunk_end - (prefetch > 1));
@@ -182,7 +182,7 @@ advance(struct lookback *l, unsigned source)
 	if ((s->kind == KIND_STREAM && s->held_tag != 0) || (s->stage == FOUND && !limit_options.until_empty))
 		rmq_cancel(mq, l->nqueues + source);
 	if (s->kind == KIND_STREAM && s->held_tag != 0) {	/* before another stream's cumulative ack covers it */
-		unsettled_ack(l->scan->unsettled, s->held_tag);
+		unsettled_ack(l->driver->unsettled, s->held_tag);
 		s->held_tag = 0;
 	}
 	choose_consumers(l, source);
@@ -193,7 +193,7 @@ lookback_run(struct lookback *l)
 {
 	for (unsigned i = 0; l != NULL && i < l->nqueues; i++) {
 		if (l->searches[i].kind == KIND_QUEUE ||
-		    rmq_queue_type(l->scan->mq, l->nqueues + i) == RMQ_QUEUE_NOT_STREAM)
+		    rmq_queue_type(l->driver->mq, l->nqueues + i) == RMQ_QUEUE_NOT_STREAM)
 			return l->queues[i];
 		advance(l, i);
 	}
@@ -205,9 +205,9 @@ lookback_deadline(const struct lookback *l)
 {
 	int64_t since = -1;
 
-	for (unsigned i = 0; l != NULL && i < l->nqueues && !scan_stopping(l->scan); i++)
+	for (unsigned i = 0; l != NULL && i < l->nqueues && !driver_stopping(l->driver); i++)
 		since = loop_earlier(since, l->searches[i].reading_since);
-	return since < 0 ? -1 : since + STREAM_FIRST_MESSAGE_MS + 2 * rmq_answer_time(l->scan->mq);
+	return since < 0 ? -1 : since + STREAM_FIRST_MESSAGE_MS + 2 * rmq_answer_time(l->driver->mq);
 }
 
 bool

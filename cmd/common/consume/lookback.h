@@ -19,10 +19,10 @@
 #define CONSUME_LOOKBACK_H
 
 #include "consume/stream.h"
-#include "scan/scan.h"
+#include "driver/driver.h"
 
 /* Call after subscribing the main consumers.  Returns NULL unless the run begins at --offset -N.  Free with free(3). */
-struct lookback *lookback_new(const struct scan *scan, const struct consume *what, struct stream *streams);
+struct lookback *lookback_new(struct driver *driver, const struct consume *what, struct stream *streams);
 void	lookback_delivered(struct lookback *l, const struct rmq_delivery *d);	/* for the extra consumers */
 
 /* The functions from here on accept NULL. */

@@ -23,28 +23,28 @@ struct peek_source {
 struct peek {
 	const struct consume *what;
 	const struct consume_plan *plan;
-	const struct scan *scan;
+	struct driver *driver;
 	const struct stream *streams;
 	unsigned	 restarts;	/* consecutive lost connections on which the peek got no further */
 	struct peek_source sources[];
 };
 
 struct peek *
-peek_new(const struct consume *what, const struct consume_plan *plan, const struct scan *scan,
+peek_new(const struct consume *what, const struct consume_plan *plan, struct driver *driver,
     const struct stream *streams)
 {
 	struct peek *p = calloc(1, sizeof *p + what->nqueues * sizeof *p->sources);
 
 	if (p == NULL)
 		tool_fail(EX_OSERR, "cannot receive: out of memory");
-	*p = (struct peek){ what, plan, scan, streams };
+	*p = (struct peek){ what, plan, driver, streams };
 	return p;
 }
 
 bool
 peek_admit(struct peek *p, const struct rmq_delivery *d)
 {
-	bool admitted = !p->plan->browses || browse_delivered(p->scan->browse, d, false);
+	bool admitted = !p->plan->browses || driver_admit(p->driver, d, false);
 
 	p->sources[d->consumer].admitted += admitted;
 	return admitted;
@@ -59,7 +59,7 @@ peek_examined(struct peek *p, unsigned source)
 void
 peek_ack(struct peek *p, const struct rmq_delivery *d)
 {
-	unsettled_ack_later(p->scan->unsettled, d->tag);
+	unsettled_ack_later(p->driver->unsettled, d->tag);
 	p->sources[d->consumer].dropped++;
 }
 
@@ -71,7 +71,7 @@ peek_credit(struct peek *p, const struct rmq_delivery *d)
 	if (summary_wanted() || p->plan->limit > UINT16_MAX) {
 		peek_ack(p, d);
 	} else if (s->credited + p->plan->prefetch < p->plan->limit) {
-		unsettled_ack_later(p->scan->unsettled, d->tag);
+		unsettled_ack_later(p->driver->unsettled, d->tag);
 		s->credited++;
 	}
 }
@@ -94,7 +94,7 @@ peek_lost(struct peek *p)
 		}
 		s->admitted = s->dropped = s->credited = s->examined = 0;
 	}
-	if (!p->plan->expects_stream && !scan_stopping(p->scan))
+	if (!p->plan->expects_stream && !driver_stopping(p->driver))
 		p->restarts = further ? 1 : p->restarts + 1;
 	return p->restarts < MAX_RESTARTS;
 }
@@ -109,7 +109,7 @@ peek_has_delivery(const struct peek *p, unsigned source)
 uint32_t
 peek_remaining(const struct peek *p, unsigned source, uint32_t ready)
 {
-	struct scan_progress progress = browse_progress(p->scan->browse, source);
+	struct scan_progress progress = driver_progress(p->driver, source);
 
 	return progress.complete && p->sources[source].admitted < p->plan->limit ? 0 :
 	    ready + (uint32_t)progress.surplus;
@@ -128,7 +128,7 @@ peek_counted(struct peek *p, unsigned source, const struct rmq_event *count, enu
 	bool at_limit = holds_limit(p, source) && count->count == RMQ_COUNT_EXACT;
 
 	s->rest = at_limit ? count->messages : 0;
-	s->owed = verdict == EMPTY_OWED || (at_limit && rmq_window(p->scan->mq, source).owed > 0);
+	s->owed = verdict == EMPTY_OWED || (at_limit && rmq_window(p->driver->mq, source).owed > 0);
 	return at_limit;
 }
 
@@ -145,7 +145,7 @@ peek_left_rest(const struct peek *p)
 static const char *
 owing_queue(const struct peek *p)
 {
-	if (!p->scan->drained || p->plan->expects_stream)
+	if (!p->driver->drained || p->plan->expects_stream)
 		return NULL;
 	for (size_t i = 0; i < p->what->nqueues; i++)
 		if (p->sources[i].owed)
@@ -206,7 +206,7 @@ report_unseen(const struct peek *p, size_t source)
 static void
 report_cut_short(const struct peek *p, unsigned source)
 {
-	int64_t length = browse_progress(p->scan->browse, source).length;
+	int64_t length = driver_progress(p->driver, source).length;
 	int64_t left = length - (int64_t)p->sources[source].examined;
 	const char *queue = p->what->queues[source];
 
@@ -220,7 +220,7 @@ report_cut_short(const struct peek *p, unsigned source)
 void
 peek_report(const struct peek *p, const struct link *link, uint64_t taken, bool timed_out)
 {
-	bool alarmed = browse_alarmed(p->scan->browse);
+	bool alarmed = driver_is_alarmed(p->driver);
 
 	if (peek_was_interrupted(p)) {
 		report_interrupted(p, link);
@@ -231,7 +231,7 @@ peek_report(const struct peek *p, const struct link *link, uint64_t taken, bool 
 			report_cut_short(p, i);
 	if (alarmed)
 		return;
-	if (p->scan->drained)
+	if (p->driver->drained)
 		for (size_t i = 0; i < p->what->nqueues; i++)
 			report_unseen(p, i);
 	else if (summary_wanted())

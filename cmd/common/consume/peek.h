@@ -2,18 +2,18 @@
 /*
  * peek - accounts for the deliveries of --peek, and reports what it has left out
  *
- * A queue's deliveries are held, and requeued at the end: see scan/scan.h.  A stream delivers one more message for
+ * A queue's deliveries are held, and requeued at the end: see driver/driver.h.  A stream delivers one more message for
  * each ack, so its deliveries are acknowledged until the prefetch reaches to the limit.
  */
 #ifndef CONSUME_PEEK_H
 #define CONSUME_PEEK_H
 
 #include "consume/stream.h"
-#include "scan/scan.h"
+#include "driver/driver.h"
 #include "settle/empty.h"
 
 /* The arguments must outlive the result, which is freed with free(3).  Exits if there is no memory. */
-struct peek *peek_new(const struct consume *what, const struct consume_plan *plan, const struct scan *scan,
+struct peek *peek_new(const struct consume *what, const struct consume_plan *plan, struct driver *driver,
 	    const struct stream *streams);
 
 /* Records a delivery.  Returns false if it arrived after the peek began, or exceeds the peek's limit. */

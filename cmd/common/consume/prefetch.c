@@ -11,7 +11,7 @@ gather_facts(const struct receiver *r, unsigned source)
 {
 	struct pace_facts f = { .now = rmq_now(), .round_trip_ms = rmq_answer_time(r->mq),
 	    .in_effect = rmq_window(r->mq, source).prefetch,
-	    .remaining = limit_options.count < 0 ? UINT64_MAX : (uint64_t)limit_options.count - r->taken,
+	    .remaining = limits_left(r->taken),
 	    .capacity = (uint64_t)rmq_progress(r->mq).capacity / r->what->nqueues,
 	    .written = r->out.written + output_withheld(&r->out),
 	    .blocked = r->out.blocked, .reader_is_slow = reader_is_slow(&r->out.reader) };
@@ -24,7 +24,7 @@ gather_facts(const struct receiver *r, unsigned source)
 static bool
 may_adapt(const struct receiver *r)
 {
-	return r->link.up && !scan_stopping(&r->scan) && !r->sources->pace.fixed;
+	return r->driver.link.up && !driver_stopping(&r->driver) && !r->sources->pace.fixed;
 }
 
 /* Each queue must reach a sync by itself before its prefetch is used up. */
@@ -63,7 +63,7 @@ receiver_reset_prefetch(struct receiver *r)
 {
 	for (unsigned i = 0; i < r->what->nqueues; i++) {
 		struct pace_facts f = gather_facts(r, i);
-		uint16_t n = pace_lost(&r->sources[i].pace, &f, r->link.taken_back);
+		uint16_t n = pace_lost(&r->sources[i].pace, &f, r->driver.link.taken_back);
 
 		if (n > 0)
 			rmq_prefetch(r->mq, i, n, 0);

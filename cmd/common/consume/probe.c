@@ -32,9 +32,9 @@ probe_start(struct rmq *mq, const struct consume *what, const struct consume_pla
 
 /* Whether the consumers were cancelled.  A probe may then get a message that the main consumer has missed. */
 static bool
-cancel_sent(const struct scan *scan)
+cancel_sent(const struct driver *driver)
 {
-	return scan_stopping(scan) && scan->cancel_at < 0;
+	return driver_stopping(driver) && driver->cancel_at < 0;
 }
 
 static int64_t
@@ -44,35 +44,35 @@ quiet_at(const struct rmq *mq)
 }
 
 void
-probe_ready(const struct scan *scan)
+probe_ready(struct driver *driver)
 {
-	if (tail.active && !cancel_sent(scan))
-		tail.save_at = quiet_at(scan->mq);
+	if (tail.active && !cancel_sent(driver))
+		tail.save_at = quiet_at(driver->mq);
 }
 
 bool
-probe_delivered(const struct scan *scan, struct stream *stream, const struct rmq_delivery *d)
+probe_delivered(struct driver *driver, struct stream *stream, const struct rmq_delivery *d)
 {
-	int64_t offset = stream_offset_of(scan->mq, d);
+	int64_t offset = stream_offset_of(driver->mq, d);
 
 	/* This is an ordinary queue, so the probe has taken a message from it, which must go back. */
-	if (rmq_queue_type(scan->mq, d->consumer) == RMQ_QUEUE_NOT_STREAM) {
-		rmq_cancel(scan->mq, d->consumer);
-		return unsettled_requeue(scan->unsettled, d->tag, false);
+	if (rmq_queue_type(driver->mq, d->consumer) == RMQ_QUEUE_NOT_STREAM) {
+		rmq_cancel(driver->mq, d->consumer);
+		return unsettled_requeue(driver->unsettled, d->tag, false);
 	}
-	if (offset < 0 || cancel_sent(scan))
+	if (offset < 0 || cancel_sent(driver))
 		return false;
 	if (d->consumer != tail.consumer) {
 		stream_ends_at(stream, offset);
-		rmq_cancel(scan->mq, d->consumer);
-		if (scan->config.peeks)		/* an unacked delivery would prevent later cumulative acks */
-			unsettled_ack_later(scan->unsettled, d->tag);
+		rmq_cancel(driver->mq, d->consumer);
+		if (driver->config.scan.peeks)		/* an unacked delivery would prevent later cumulative acks */
+			unsettled_ack_later(driver->unsettled, d->tag);
 		return false;
 	}
 	if (tail.active) {
 		tail.next_offset = (uint64_t)offset + 1;
-		tail.save_at = quiet_at(scan->mq);
-		rmq_ack(scan->mq, d->tag, false);
+		tail.save_at = quiet_at(driver->mq);
+		rmq_ack(driver->mq, d->tag, false);
 	}
 	return tail.active;
 }
@@ -95,11 +95,11 @@ probe_preempt(struct rmq *mq, uint64_t offset)
 }
 
 void
-probe_lost(const struct scan *scan)
+probe_lost(struct driver *driver)
 {
-	probe_save(scan, true);
+	probe_save(driver, true);
 	if (tail.active && !bookmark_lacks_position())
-		end_tail(scan->mq);
+		end_tail(driver->mq);
 }
 
 int64_t
@@ -115,12 +115,12 @@ probe_deadline(void)
 }
 
 void
-probe_save(const struct scan *scan, bool lost)
+probe_save(struct driver *driver, bool lost)
 {
-	if (tail.save_at < 0 || (rmq_now() < tail.save_at && !lost && scan->stage < SCAN_STOPPED))
+	if (tail.save_at < 0 || (rmq_now() < tail.save_at && !lost && driver->stage < DRIVER_STOPPED))
 		return;
 	tail.save_at = -1;
 	tail.seeking = false;
 	bookmark_set_position(tail.next_offset);
-	rmq_read_from(scan->mq, 0, tail.next_offset);
+	rmq_read_from(driver->mq, 0, tail.next_offset);
 }

@@ -27,7 +27,7 @@ struct safeguard *safeguard_new(const struct scan_config *config, struct rmq *mq
 	    const struct browse *browse, struct unsettled *unsettled);
 
 void	safeguard_delivered(struct safeguard *g, const struct rmq_delivery *d, const char *queue);	/* once added */
-void	safeguard_hold(struct safeguard *g, uint64_t tag, const struct rmq_delivery *d);	/* see scan_hold() */
+void	safeguard_hold(struct safeguard *g, uint64_t tag, const struct rmq_delivery *d);	/* as driver_hold() */
 void	safeguard_sync(struct safeguard *g);	/* makes durable what was written ahead */
 bool	safeguard_event(struct safeguard *g, const struct rmq_event *e);	/* true if it was meant only for this */
 void	safeguard_lost(struct safeguard *g);	/* call before unsettled_lost() */

@@ -31,16 +31,4 @@ struct scan_progress {
 	bool		 exhausted;	/* no further delivery is expected, so the queue can be counted at once */
 };
 
-/* The stage only advances, except to make room in a full queue. */
-enum scan_stage {
-	SCAN_READING,
-	SCAN_STOPPING,
-	SCAN_STOPPED,	/* no more deliveries can come */
-	SCAN_CLOSING,
-	SCAN_COUNTING,	/* the broker has confirmed the close, and the scan looks for losses */
-	SCAN_CLOSED	/* that is done too, or the broker is gone */
-};
-
-enum scan_purpose { SCAN_TAKES, SCAN_EXAMINES, SCAN_COUNTS };	/* all but the first want every message */
-
 #endif
