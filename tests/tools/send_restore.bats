@@ -95,6 +95,19 @@ dump_dead_letter() {
 	jq -s 'map({exchange, routing_key, properties, payload, payload_encoding: "string"})' backup >dump
 }
 
+@test "the undo of a discard keeps each header of a dead letter, and a later death replaces them" {
+	dump_dead_letter
+	jq -c '.properties.headers += {"x-last-death-queue": "first", "x-last-death-reason": "rejected"}' backup >saved
+	send -J --restore -f saved
+	move --discard=discarded "$q.dlq"
+	send -J --restore -f discarded
+	receive -q "$q.dlq" -c 1 -W 30 -J >restored
+	deaths() { jq -S '.properties.headers | with_entries(select(.key | test("death")))' "$1"; }
+	diff <(deaths saved) <(deaths restored)
+	jq -c --arg q "$q" '.queue = $q' saved | send -J --restore --expiration 0
+	[ "$(receive -q "$q.dlq" -c 1 -W 30 -F '%{x-last-death-queue} %{x-last-death-reason}')" = "$q expired" ]
+}
+
 @test "a dump that names no queue keeps its origin" {
 	dump_dead_letter
 	run -0 send -J --restore -q "$q.dlq" -f dump

@@ -16,8 +16,7 @@ is_user(struct rmq_bytes id, const char *user)
 static void
 remove_broker_headers(struct rmq_table *headers, bool keep_deaths)
 {
-	static const char *const of_delivery[] = { "CC", "BCC", "x-delivery-count", "x-acquired-count",
-	    "x-last-death-queue", "x-last-death-reason" };
+	static const char *const of_delivery[] = { "CC", "BCC", "x-delivery-count", "x-acquired-count" };
 
 	if (!keep_deaths) {
 		rmq_table_scrub(headers);
