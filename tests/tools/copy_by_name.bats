@@ -206,7 +206,7 @@ warns_of_loss() { # REASON
 	send -J -e amq.direct -f copy
 	dies
 	receive -q "$dlq" -c 1 -J >dead
-	send -J -f dead
+	send -J --replay -f dead
 	has_route "$dlq" "$q"
 	send -J -e amq.direct -f dead
 	receive -q "$q" -c 1 -J >copy

@@ -11,6 +11,7 @@ teardown() { end_spawned; }
 setup() {
 	cd "$BATS_TEST_TMPDIR" || return
 	q=send_restore_$BATS_TEST_NUMBER
+	export XDG_STATE_HOME=$PWD/state
 }
 
 # Three messages reach two queues; those of $q.mail end up in the file "backup".
@@ -36,15 +37,50 @@ back_up() {
 	[ "$output" = "$(printf "%s $q order.new\n" 1 2 3)" ]
 }
 
-@test "without --restore a backup is replayed, with one warning" {
+@test "a queue's dump needs --restore or --replay, unless it has a new destination or is a listener's" {
 	back_up
-	run -0 send -J -f backup
-	[ "$output" = "send: warning: replaying messages of queue '$q.mail' to their exchange, so other queues may get them again; --restore sends them to that queue only" ]
-	[ "$(depth "$q.bill")" = 6 ]
+	run -65 send -J -f backup
+	[[ ${lines[0]} == "send: cannot send line 1 "*": it was taken from queue '$q.mail', and other queues may get it again; --restore sends it to that queue only, and --replay to its exchange" ]]
+	[ "$(depth "$q.bill") $(depth "$q.mail")" = '3 0' ]
+	run -0 send -J --replay -f backup
+	[ -z "$output" ]
+	[ "$(depth "$q.bill") $(depth "$q.mail")" = '6 3' ]
+	run -0 send -J -q "$q.mail" -f backup
+	[ -z "$output" ]
 	run -0 send -J -e "$q" -f backup
 	[ -z "$output" ]
 	run -0 send -J < <(sed "s/$q.mail/amq.gen-x/" backup)
 	[ -z "$output" ]
+}
+
+@test "a refused dump from a pipe is saved, and its advice restores it" {
+	back_up
+	run -65 send -J < <(cat backup)
+	[[ $output =~ 'add --restore or --replay to the command, and then repeat the command without its pipe, and add: '([^$'\n']*) ]]
+	eval send -J --restore "${BASH_REMATCH[1]}"
+	[ "$(depth "$q.bill") $(depth "$q.mail")" = '3 3' ]
+}
+
+@test "a restore creates no retry queue, and after worker --setup its job returns" {
+	advice="; to create a retry queue, run worker --setup with the workers' options"
+	echo "{\"queue\":\"$q.retry.100ms\",\"payload\":\"job\"}" >dump
+	for options in '--restore' "--restore -q $q.retry.100ms" "-q $q.retry.100ms" "--restore -q $q.delay.1h"; do
+		# shellcheck disable=SC2086 # several words
+		run -67 send -J $options -f dump
+		[[ ${lines[0]} == *"$advice" ]]
+	done
+	worker --setup -q "$q" --hold 0 --delays 100ms
+	send -J --restore -q "$q.retry.100ms" -f dump
+	[ "$(receive -q "$q" -c 1 -W 60)" = job ]
+}
+
+@test "a restore creates no delay queue, but a queue whose name only resembles one" {
+	echo '{"payload":"job"}' >dump
+	run -67 send -J --restore -q "rmq-delay.queue.$q" -f dump
+	[[ ${lines[0]} == *"so name the messages' destination with -q" ]]
+	for name in "$q" "$q.retry" "$q.retry.5" "$q.retry.later" "$q.5s" "$q.dead"; do
+		send -J --restore -q "$name" -f dump
+	done
 }
 
 @test "a missing queue is 67, and --queue chooses another" {
@@ -79,6 +115,10 @@ back_up() {
 @test "what cannot be restored is refused" {
 	run -64 send --restore x
 	[[ $output == *'--restore needs --json'* ]]
+	run -64 send --replay x
+	[[ $output == *'--replay needs --json'* ]]
+	run -64 send -J --restore --replay </dev/null
+	[[ $output == *'--restore cannot be combined with --replay'* ]]
 	run -64 send -J --restore -e x </dev/null
 	[[ $output == *'--restore cannot be combined with --exchange or --routing-key'* ]]
 	run -65 send -J --restore <<<'{"exchange":"amq.topic","payload":"x"}'

@@ -33,7 +33,7 @@ struct target {
 	bool		 show_key;	/* in chat: 'key':'body' */
 	bool		 show_name;	/* it is the default, and the first word may have been meant as its name */
 	sender_prepare	*prepare;	/* what is done to each message before it is sent, or NULL */
-	bool		 restore;	/* --restore; see restore.h */
+	bool		 restore, replay;	/* --restore and --replay; see restore.h */
 	struct rmq_queue declare_queue;		/* declared on each connection, unless its name is NULL */
 	struct rmq_exchange declare_exchange;	/* the same */
 };

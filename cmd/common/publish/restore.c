@@ -7,11 +7,11 @@
 #include "message/origin.h"
 #include "message/pause.h"
 #include "message/republish.h"
+#include "message/retry_name.h"
 #include "publish/restore.h"
-#include "tool/tool.h"
 
 static const char	*publisher, *target_queue;
-static bool		 restoring;
+static bool		 restoring, may_replay, refused_replay;
 static struct rmq_table	*headers;	/* the rewritten headers of the latest message */
 
 void
@@ -20,6 +20,42 @@ restore_start(const char *user, const char *queue)
 	restoring = true;
 	publisher = user;
 	target_queue = queue;
+}
+
+void
+restore_allow_replay(void)
+{
+	may_replay = true;
+}
+
+bool
+restore_refused_replay(void)
+{
+	return refused_replay;
+}
+
+static bool
+is_retry_queue(const char *name)
+{
+	char work_queue[NAME_BYTES + 1], *dot;
+
+	strlcpy(work_queue, name, sizeof work_queue);
+	for (int words = 0; words < 2; words++)
+		if ((dot = strrchr(work_queue, '.')) != NULL)
+			*dot = '\0';
+	return retry_name_delay(name, work_queue) >= 0;
+}
+
+/* No message would ever leave a plain queue of such a name. */
+const char *
+restore_advice_if_missing(struct rmq_bytes queue)
+{
+	char name[NAME_BYTES + 1];
+
+	snprintf(name, sizeof name, "%.*s", RMQ_TEXT(queue));
+	if (strncmp(name, PAUSE_DELAYS, strlen(PAUSE_DELAYS)) == 0)
+		return "; only --delay and --at create a delay queue, so name the messages' destination with -q";
+	return is_retry_queue(name) ? "; to create a retry queue, run worker --setup with the workers' options" : "";
 }
 
 static bool
@@ -114,7 +150,6 @@ restore_envelope(struct rmq_envelope *envelope, const char *exchange, const char
     struct rmq_error *why)
 {
 	bool by_name = rmq_table_by_name(envelope->properties.headers, envelope->routing_key);
-	static bool warned;
 
 	*original = (struct rmq_original){ 0 };
 	if (restoring)
@@ -126,10 +161,10 @@ restore_envelope(struct rmq_envelope *envelope, const char *exchange, const char
 		return rmq_fail(why, RMQ_SYSTEM, 0, "out of memory");
 	if (exchange != NULL || key != NULL || (by_name && envelope->exchange.len == 0))
 		return true;
-	if (!readdress_copy(envelope, original) && !warned && is_backup(envelope) && may_reach_other_queues(envelope)) {
-		tool_warn("warning: replaying messages of queue '%.*s' to their exchange, so other queues may get them "
-		    "again; --restore sends them to that queue only", RMQ_TEXT(envelope->queue));
-		warned = true;
-	}
-	return true;
+	if (readdress_copy(envelope, original) || may_replay || !is_backup(envelope) ||
+	    !may_reach_other_queues(envelope))
+		return true;
+	refused_replay = true;
+	return rmq_fail(why, RMQ_BAD_RECORD, 0, "it was taken from queue '%.*s', and other queues may get it again; "
+	    "--restore sends it to that queue only, and --replay to its exchange", RMQ_TEXT(envelope->queue));
 }
