@@ -189,6 +189,7 @@ load exhausted
 	{ cut -d ' ' -f 1 left; receive -q "$q" --until-empty; } | sort -n | diff - <(seq 500)
 }
 
+# bats test_tags=slow
 @test "a scan makes no further room after an overfull queue has refused its copies for good" {
 	add_dead_letters "$q.small" 1 3
 	add_dead_letters "$q.full" 1 100 '' --max-length 5 --overflow reject-publish
