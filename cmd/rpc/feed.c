@@ -219,8 +219,7 @@ rpc_finish_backup(struct rpc_run *run)
 	bool has_output = run->requests.succeeded + run->requests.failed > 0 && !run->out.escape && !run->out.appends;
 
 	if (run->requests.error == EX_DATAERR)
-		first_step = has_output ? "repair or remove each bad line in it, set this output aside, and then " :
-		    "repair or remove each bad line in it, and then ";
+		first_step = "repair or remove each bad line in it, set any output aside, and then ";
 	else if (has_output)
 		first_step = "set this output aside, and then ";
 	rejects_finish_backup(&run->rejects, run->in, first_step);

@@ -527,8 +527,11 @@ declare_bounded() { # LIMIT [ARGUMENT [TYPE]]
 	rm state/rmq-tools/*
 	serve
 	run -65 rpc-call -q "$q" -l --max-message 3 < <(printf '1\nlong\n3\n')
-	[[ $output == *'; to send it, repair or remove each bad line in it, '* ]]
+	[[ $output == *'; to send it, repair or remove each bad line in it, set any output aside, and then repeat'* ]]
 	[ "$(cat state/rmq-tools/*)" = $'long\n3' ]
+	sed -i /long/d state/rmq-tools/*
+	run -0 rpc-call -q "$q" -l --max-message 3 <state/rmq-tools/*
+	[ "$output" = 3 ]
 }
 
 @test "there is no backup for lines with a reply, for a file, beside a reject file, or in a worker's job" {
