@@ -77,7 +77,7 @@ back_up() {
 @test "a restore creates no delay queue, but a queue whose name only resembles one" {
 	echo '{"payload":"job"}' >dump
 	run -67 send -J --restore -q "rmq-delay.queue.$q" -f dump
-	[[ ${lines[0]} == *"so name the messages' destination with -q" ]]
+	[[ ${lines[0]} == *"; only --delay and --at create a delay queue, so name the messages' destination with -q" ]]
 	for name in "$q" "$q.retry" "$q.retry.5" "$q.retry.later" "$q.5s" "$q.dead"; do
 		send -J --restore -q "$name" -f dump
 	done
