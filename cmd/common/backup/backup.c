@@ -28,7 +28,6 @@ static const struct {
 	[BACKUP_UNSENT] = { "unsent", "", .leaves_reserve = true },
 	[BACKUP_RESCUED] = { "rescued", ".jsonl", .flushes = true },
 };
-static_assert(sizeof kinds / sizeof *kinds == BACKUP_KINDS);
 
 struct record {
 	const struct rmq_bytes *pieces;
@@ -98,6 +97,7 @@ copy_records(const struct backup *from, struct backup *to)
 static bool
 create(struct backup *b)
 {
+	static_assert(sizeof kinds / sizeof *kinds == BACKUP_KINDS);
 	b->fd = backup_folder_create(b->folder, kinds[b->kind].name, b->subject, kinds[b->kind].suffix, b->path);
 	return (b->is_open = b->fd != -1);
 }
