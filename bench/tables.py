@@ -9,6 +9,7 @@ from typing import Any
 import cases as make
 from broker import QUEUE
 from checking import check
+from filters import filters
 from following import follow
 from forwarding import forward
 from measure import Case, calls, have, instructions, least, median, number, order, path, ratio, rounds, run, \
@@ -339,4 +340,4 @@ def startup(bench):
 
 TABLES = [oneshot, far, short, steps, stream, follow, consume, pipe, append, messages, sizes, distances, programs,
           latency, worker, arguments, relayed, resident, rpc, ordered, move, keys, peek, scan, memory, startup, sandbox,
-          check, route, narrow, sizing, parameters, results, forward]
+          check, route, narrow, sizing, parameters, results, forward, filters]

@@ -28,9 +28,12 @@ selects(const char *text, struct rmq_bytes body)
 	static struct content content;
 	struct selector_value value;
 	const char *wrong;
-	struct condition *condition = condition_parse(text, false, &wrong);
+	struct condition *condition;
 	enum condition_verdict verdict;
 
+	if (strstr(text, " in ") != NULL && strchr(text, '@') != NULL)	/* it could name a file to read */
+		return false;
+	condition = condition_parse(text, false, &wrong);
 	FUZZ_CHECK((condition == NULL) == (wrong != NULL));
 	if (condition == NULL)
 		return false;

@@ -28,13 +28,14 @@ publish() { send -e amq.topic --message-type "$1" -r "$@"; } # KEY BODY
 		[[ $output == 'move: discarded 1 message'* ]]
 		[ "$(receive -q "$q" --peek)" = 'order 17' ]
 	done <<-'END'
-		body!~^order;looks like a regular expression: write a glob for the whole field;--filter 'body!~order*'
-		type!~^order;as in --filter 'type!~order*';--filter 'type!~order*'
-		!body~17$;write a glob;--filter '!body~*17'
-		routing-key!~order.#;looks like a topic pattern: for KEY.#, give one --filter with !=KEY and one with !~KEY.*;--filter routing-key!=order --filter 'routing-key!~order.*'
-		type!=order*;looks like a glob: write ~ for =;--filter 'type!~order*'
-		type!=invoice,order.new;looks like a list: give one --filter for each value;--filter type!=invoice --filter type!=order.new
-		body!~*order*|*invoice*;give one --filter for each;--filter 'body!~*order*' --filter 'body!~*invoice*'
+		body!~^order;looks like a regular expression: write --filter '!FIELD matches REGEX';--filter '!body matches ^order'
+		!body~17$;'!FIELD matches REGEX';--filter '!body matches 17$'
+		body!~order;looks like a part of the body: write --filter '!body~*TEXT*';--filter '!body~*order*'
+		routing-key!~order.#;looks like a topic pattern: write --filter '!FIELD matches ^KEY(\.|$)' for KEY.#;--filter '!routing-key matches ^order(\.|$)'
+		type!=order*;looks like a glob: write --filter '!FIELD~GLOB';--filter '!type~order*'
+		type!=invoice,order.new;looks like a list: write --filter '!FIELD in A,B';--filter '!type in invoice,order.new'
+		!type in invoice|order.new;looks like a list: write --filter '!FIELD in A,B';--filter '!type in invoice,order.new'
+		body!~*order*|*invoice*;write --filter '!FIELD matches A|B';--filter '!body matches order|invoice'
 	END
 }
 
@@ -49,9 +50,11 @@ publish() { send -e amq.topic --message-type "$1" -r "$@"; } # KEY BODY
 	while read -r filter body; do
 		printf '%s\n' "$body" '{"a":["c"],"s":"x"}' | send -l -q "$q"
 		run -64 move --discard --filter "$filter" "$q"
-		[[ $output =~ 'only if the field itself can have that value, write --filter '(.*)' (see ' ]]
+		[[ $output =~ 'only if the field itself can have that value, add '(:[a-z]*)" to the field's name" ]]
 		echo "$filter: $output"
-		eval "move --discard --filter ${BASH_REMATCH[1]} $q"
+		local type=${BASH_REMATCH[1]}
+		[[ $filter =~ ^(!?[.a-z]*)(.*) ]]
+		move --discard --filter "${BASH_REMATCH[1]}$type${BASH_REMATCH[2]}" "$q"
 		[ "$(receive -q "$q" --until-empty)" = "$body" ]
 	done <<-'END'
 		body!~MSH|* MSH|1
@@ -77,11 +80,11 @@ publish() { send -e amq.topic --message-type "$1" -r "$@"; } # KEY BODY
 		echo "$option: $output"
 		[[ ${#lines[@]} == 1 && $output == "receive: warning: nothing matched, and "*"$advice"* ]]
 	done <<-'END'
-		--grep=error|fail;'error|fail' looks like a list: make one run for each value, or use --judge
-		--filter=type=order.new,invoice;make one run for each value
-		--grep=error$;looks like a regular expression: write a glob for the whole field, as in --filter 'body~*error'
-		--filter=routing-key=order.#;a topic pattern: write a glob after ~, in which * stands for any text
-		--filter=type=order*;looks like a glob: write ~ for =
+		--grep=error|fail;'error|fail' looks like a list: write --filter 'FIELD matches A|B'
+		--filter=type=order.new,invoice;write --filter 'FIELD in A,B'
+		--grep=error$;looks like a regular expression: write --filter 'FIELD matches REGEX'
+		--filter=routing-key=order.#;a topic pattern: write --filter 'FIELD matches ^KEY(\.|$)' for KEY.#
+		--filter=type=order*;looks like a glob: write --filter 'FIELD~GLOB'
 	END
 	for option in --grep=error,fail '--grep=*' '--filter=type="order.new,invoice"'; do
 		[ -z "$(receive -q "$q" --peek "$option" 2>&1)" ]

@@ -245,17 +245,16 @@ send_records() { # RECORD...
 	fails_with jq
 }
 
-@test "the judge of ids selects neither an empty body nor the neighbor of a long id" {
+@test "the list of ids selects neither an empty body nor the neighbor of a long id" {
 	drop sales
 	send -q sales -b ''
 	send -q sales '{"id":9007199254740992}'
-	take 'slurpfile ids'
+	take '.id in @ids'
 	run -0 sh recipe
 	[ "$(sh recipe | wc -l)" = 4 ] # the two listed ids, from two runs
 	replace "' 1 3 >" "' 9007199254740993 >"
-	run --separate-stderr sh recipe
+	run -0 --separate-stderr sh recipe
 	[ -z "$output" ]
-	if [ "$(jq -n 9007199254740993)" != 9007199254740993 ]; then [ "$status" = 70 ]; fi
 }
 
 @test "repairing a dead letter keeps its long numbers, and a second run finds nothing" {

@@ -297,22 +297,19 @@ check_table() {
 @test "expect refuses what would pass a test by mistake" {
 	check_table <<-'END'
 		given exchange declare $x topic
-		slip 64 none --filter 'body~^err' -- send -e $x error :: could pass the test by mistake, because '^err' looks like a regular expression: write a glob for the whole field, as in --filter 'body~err*' :: -
-		remedy none --filter 'body~err*' -- send -e $x error &>/dev/null; echo $? :: 1
-		slip 64 none --grep '*err*' -- send -e $x error :: looks like a glob: leave out the * at its ends, as --grep finds its text anywhere :: -
-		remedy none --grep err -- send -e $x error &>/dev/null; echo $? :: 1
-		slip 64 none --filter 'body~err' -- send -e $x error :: looks like a part of the body: write a glob for all of it, as in --filter 'body~*err*' :: -
+		slip 64 none --filter 'body~^err' -- send -e $x error :: could pass the test by mistake, because '^err' looks like a regular expression: write --filter 'FIELD matches REGEX' :: -
+		remedy none --filter 'body matches ^err' -- send -e $x error &>/dev/null; echo $? :: 1
+		slip 64 none --grep '*err*' -- send -e $x error :: looks like a glob: write --filter 'body~GLOB' :: -
+		slip 64 none --filter 'body~err' -- send -e $x error :: looks like a part of the body: write --filter 'body~*TEXT*' :: -
 		remedy none --filter 'body~*err*' -- send -e $x error &>/dev/null; echo $? :: 1
-		slip 64 none --filter 'body~*A*|*B*' -- send -e $x B :: looks like a list: make one run for each value, or use --judge :: -
-		remedy none --filter 'body~*A*' -- expect -e $x --none -W 0.5 --filter 'body~*B*' -- send -e $x B &>/dev/null; echo $? :: 1
-		slip 64 none --grep 'A|B' -- send -e $x B :: only if the field itself can have that value, write --filter 'body~"*A|B*"' :: -
-		remedy none --filter 'body~"*A|B*"' -- send -e $x 'an A|B' &>/dev/null; echo $? :: 1
-		slip 64 none --grep '[A]|B' -- send -e $x B :: write --filter 'body~'\''*\[A\]|B*'\''' :: -
-		remedy none --filter 'body~'\''*\[A\]|B*'\''' -- send -e $x 'an [A]|B' &>/dev/null; echo $? :: 1
+		slip 64 none --filter 'body~*A*|*B*' -- send -e $x B :: looks like a list: write --filter 'FIELD matches A|B' :: -
+		remedy none --filter 'body matches A|B' -- send -e $x B &>/dev/null; echo $? :: 1
+		slip 64 none --grep '[A]|B' -- send -e $x B :: only if the field itself can have that value, write --filter 'body matches \QTEXT\E' :: -
+		remedy none --filter 'body matches \Q[A]|B\E' -- send -e $x 'an [A]|B' &>/dev/null; echo $? :: 1
 		like none --filter 'body~"*A|B*"' -- send -e $x B :: -
 		like none --grep '$5, 2^3' -- send -e $x B :: -
 		like expect -e $x -W 60 --grep 'A|B' -- send -e $x 'A|B' :: -
-		slip 64 expect -e $x -W 60 --filter 'env!=prod,test' -- send -e $x -H env=prod 1 :: give one --filter for each value :: -
+		slip 64 expect -e $x -W 60 --filter 'env!=prod,test' -- send -e $x -H env=prod 1 :: write --filter '!FIELD in A,B' :: -
 		slip 64 none -- $EMPTY :: there is no command after --; is a variable empty? :: -
 		like none :: -
 		slip 64 none -r "$EMPTY" -- send -e $x -r a 1 :: a routing key is empty; if that is meant, add --filter 'routing_key=""' :: -

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See compare.h. */
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -79,6 +80,26 @@ compare_numbers(struct rmq_bytes a, struct rmq_bytes b, int *order)
 	free(left);
 	free(right);
 	return valid;
+}
+
+char *
+compare_number_key(const char *text)
+{
+	struct rmq_buffer digits = { 0 };
+	struct number number;
+	char *key;
+
+	if (!parse_number(text, &number))
+		return NULL;
+	if (number.digits.len > 0 || number.value == 0) {
+		match_append(&digits, number.value < 0 ? "-" : "0", number.value <= 0);
+		match_append(&digits, number.digits.data, number.digits.len);
+		return digits.data;
+	}
+	/* Each double of this size is an integer, and "%g" would give it an exponent. */
+	match_require_memory(asprintf(&key, number.value <= -1e16 || number.value >= 1e16 ? "%.0f" : "%.17g",
+	    number.value) != -1);
+	return key;
 }
 
 /* Refuses 20261123 and counts of milliseconds: read as seconds since 1970, they would give the wrong date. */

@@ -10,6 +10,8 @@
 
 #include <rmq.h>
 
+#define MISTAKE_TWO_CONDITIONS "looks like two conditions: repeat the option, use --judge, or quote the value"
+
 /* Whether a field name is clearly a syntax error, such as "(a", "not a", or the "a^" of "a^=x". */
 bool	mistake_in_name(const char *name);
 /* Whether a field name might be another language's syntax, such as "payload.id", "items[]" or "a and b". */

@@ -21,6 +21,7 @@ enum notation {
 };
 
 enum notation notation_of(const struct condition *condition);
+enum notation notation_of_item(const char *text, bool is_body);	/* for one value after "in" */
 /* Exits with 64 unless the notation is ours.  `harm' says what the condition could do, as "delete every message". */
 void	notation_refuse_mistake(const struct condition *condition, const char *harm);
 void	notation_warn_of_mistake(const struct condition *condition);	/* after a run in which nothing matched */

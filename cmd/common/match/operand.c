@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 /* See operand.h. */
 
+#include <sys/param.h>
+
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "match/compare.h"
 #include "match/jsonscan.h"
@@ -12,6 +15,7 @@
 #include "message/pairs.h"
 #include "tool/date.h"
 #include "tool/encoding.h"
+#include "tool/quantity.h"
 
 struct rmq_bytes
 operand_text(const struct operand *operand)
@@ -83,8 +87,28 @@ operand_parse(struct operand *operand, const char *text, bool json)
 		return NULL;
 	}
 	if (document.data == NULL && mistake_second_condition(text))
-		return "looks like two conditions: repeat the option, use --judge, or quote the value";
+		return MISTAKE_TWO_CONDITIONS;
 	operand->kind = guess_kind(match_append(&operand->text, value.data, value.len));
+	return NULL;
+}
+
+/* In Grafana and Elasticsearch, 1M is a month, so it must not pass for a minute. */
+const char *
+operand_parse_now(struct operand *operand, const char *offset)
+{
+	static struct timespec start;
+	char date[DATE_TEXT];
+	int64_t ms = 0;
+
+	offset += strspn(offset, " \t");
+	if (*offset != '\0' && (strchr("+-", *offset) == NULL || strchr(offset, 'M') != NULL ||
+	    quantity_ttl(offset + 1, &ms) != NULL))
+		return "write a time as in now-1d or now+90min, with one of the units ms, s, min, h, d and w";
+	if (start.tv_sec == 0)
+		clock_gettime(CLOCK_REALTIME, &start);
+	ms = start.tv_sec * INT64_C(1000) + start.tv_nsec / 1000000 + (*offset == '-' ? -ms : ms);
+	date_format_ms(MAX(ms, 0), date);
+	operand_set_literal(operand, date);
 	return NULL;
 }
 

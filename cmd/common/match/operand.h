@@ -19,6 +19,8 @@ struct operand {
 /* Parses text into a zeroed operand; returns NULL, or what is wrong.  With json, valid JSON is decoded first. */
 const char *operand_parse(struct operand *operand, const char *text, bool json);
 const char *operand_parse_typed(struct operand *operand, const char *text, enum rmq_type type);
+/* Sets a date from what follows "now", such as "-1d".  All calls count from the time of the first. */
+const char *operand_parse_now(struct operand *operand, const char *offset);
 void	operand_set_literal(struct operand *operand, const char *text);	/* keeps the text's blanks and quotes */
 struct rmq_bytes operand_text(const struct operand *operand);
 void	operand_free(struct operand *operand);

@@ -44,10 +44,12 @@ lists(void **state)
 	(void)state;
 	ASSERT_NOTATION(NOTATION_LIST, "env!=a,b", "!env=a, b", "env!=a;b", "env!=a | b", "env!=a OR b", "env!={a,b*}",
 	    "env!~[prod,staging]", "env!=('a', 'b')", "env!=\"a\",\"b\"", ".a!=1,2", "body!=eu|us",
-	    "body!~order\\|invoice", "body!~@(*order* | *invoice*)", "routing-key!~a.*|b.*", "env!=a\nb");
+	    "body!~order\\|invoice", "body!~@(*order* | *invoice*)", "routing-key!~a.*|b.*", "env!=a\nb",
+	    "!env in a,b;c", "!env in a\tb");
 	ASSERT_NOTATION(NOTATION_JSON_LIST, "env!=[\"a\",\"b\"]", ".a!=[1,2]");
 	ASSERT_NOTATION(NOTATION_OURS, "body!=a,b", "body!~*this or that*", "env!=\"a,b\"", ".a!=\"x,y\"",
-	    ".a:json!=[1,2]", ".a!={\"x\":1,\"y\":2}", ".a!=[1]", "env!=not paid", "env!=");
+	    ".a:json!=[1,2]", ".a!={\"x\":1,\"y\":2}", ".a!=[1]", "env!=not paid", "env!=",
+	    "!env in a,b", "!env in a,\"b;c\"", "!env matches ^a|b");
 }
 
 static void
@@ -55,7 +57,7 @@ topic_patterns_and_globs(void **state)
 {
 	(void)state;
 	ASSERT_NOTATION(NOTATION_TOPIC, "routing-key!~order.#", "routing_key!=#.eu", "routing-key!=#");
-	ASSERT_NOTATION(NOTATION_GLOB, "type!=order*", "routing-key!=*.eu", "body!=*error*");
+	ASSERT_NOTATION(NOTATION_GLOB, "type!=order*", "routing-key!=*.eu", "body!=*error*", "!type in a,b*");
 	ASSERT_NOTATION(NOTATION_OURS, "channel!=#general", "language!=C#", "type!~order*", "accept!=\"*/*\"", "!type",
 	    "n>5", "!ce:type~order*");
 }
