@@ -20,7 +20,7 @@
 
 enum entry_kind { ENTRY_FILE = 'f', ENTRY_LINK = 'l', ENTRY_PROGRAM = 'p' };
 
-struct entry {
+struct bundle_entry {
 	enum entry_kind	 kind;
 	const char	*path;
 	const char	*text;		/* the file's contents, or the link's target */
@@ -28,18 +28,18 @@ struct entry {
 
 /* Advances to the next entry, or from a zeroed one to the first; false at the end. */
 static bool
-next_entry(struct entry *e)
+next_entry(struct bundle_entry *e)
 {
 	const char *start = e->text != NULL ? strchr(e->text, '\0') + 1 : (const char *)bundle_data;
 
 	if (*start == '\0')
 		return false;
-	*e = (struct entry){ (enum entry_kind)start[0], start + 1, strchr(start, '\0') + 1 };
+	*e = (struct bundle_entry){ (enum entry_kind)start[0], start + 1, strchr(start, '\0') + 1 };
 	return true;
 }
 
 static bool
-is_page(const struct entry *e, const char *name)
+is_page(const struct bundle_entry *e, const char *name)
 {
 	char file[NAME_MAX], manual[NAME_MAX], topic[NAME_MAX];
 
@@ -68,7 +68,7 @@ print_markdown(const char *text)
 bool
 bundle_print_page(const char *name)
 {
-	for (struct entry e = { 0 }; next_entry(&e);)
+	for (struct bundle_entry e = { 0 }; next_entry(&e);)
 		if (is_page(&e, name)) {
 			print_markdown(e.text);
 			return true;
@@ -152,7 +152,7 @@ warn_if_hiding(const char *link)
 
 /* Sets errno on failure. */
 static bool
-create_entry(const struct entry *e, const char *path)
+create_entry(const struct bundle_entry *e, const char *path)
 {
 	if (e->kind == ENTRY_FILE)
 		return save_file(path, e->text, 0644);
@@ -173,7 +173,7 @@ bundle_unpack(const char *prefix)
 	join(path, prefix, BUNDLE_PROGRAM);
 	if (access(path, X_OK) == -1)
 		tool_fail(EX_NOINPUT, "cannot link to %s: %s; copy this program there first", path, strerror(errno));
-	for (struct entry e = { 0 }; next_entry(&e);) {
+	for (struct bundle_entry e = { 0 }; next_entry(&e);) {
 		join(path, prefix, e.path);
 		if (make_directories(path, strlen(prefix) + 1) && create_entry(&e, path))
 			continue;

@@ -30,6 +30,6 @@ bool	browser_is_shared(const struct browser *browser);	/* whether the queue had 
  * Call this in every iteration of the event loop.  Polls the queue, and records a failure in `result' if the queue
  * cannot be watched.  Returns the next deadline, or -1.
  */
-int64_t	browser_run(struct browser *browser, struct result *result);
+int64_t	browser_run(struct browser *browser, struct test_result *result);
 
 #endif

@@ -15,7 +15,7 @@
 enum { TERM_MS = 5000 };	/* to end when it is asked to */
 
 void
-command_prepare(struct command *c, char **argv)
+command_prepare(struct tested_command *c, char **argv)
 {
 	if (*argv == NULL)
 		return;
@@ -40,7 +40,7 @@ status_of_fault(enum job_fault fault)
 }
 
 static void
-command_launch(struct command *c, const struct job *job, struct result *result)
+command_launch(struct tested_command *c, const struct job *job, struct test_result *result)
 {
 	struct job_error why;
 	pid_t pid = job_start(job, &why);
@@ -54,7 +54,7 @@ command_launch(struct command *c, const struct job *job, struct result *result)
 
 /* In its own process group it could not read from our terminal. */
 void
-command_start(struct command *c, int output, struct result *result)
+command_start(struct tested_command *c, int output, struct test_result *result)
 {
 	const struct job job = { .argv = c->argv, .env = c->env, .output = output, .errors = -1,
 	    .has_our_input = !isatty(STDIN_FILENO) };
@@ -65,7 +65,7 @@ command_start(struct command *c, int output, struct result *result)
 
 /* This one alone: the other one is told of its own end. */
 void
-command_reap(struct command *c)
+command_reap(struct tested_command *c)
 {
 	int status;
 
@@ -77,7 +77,7 @@ command_reap(struct command *c)
 
 /* Another signal ends its patience.  What is left of the group has nobody who could end it. */
 void
-command_end(struct command *c)
+command_end(struct tested_command *c)
 {
 	int64_t until = rmq_now() + TERM_MS;
 	pid_t group = c->pid;
@@ -100,7 +100,7 @@ command_end(struct command *c)
 }
 
 void
-command_free(struct command *c)
+command_free(struct tested_command *c)
 {
 	export_free(c->env);
 }

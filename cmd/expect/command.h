@@ -11,17 +11,18 @@
 #include "process/job.h"
 
 /* All zero is none. */
-struct command {
+struct tested_command {
 	char	**argv, **env;	/* each ended by NULL */
 	pid_t	 pid;		/* 0: it does not run */
 	int	 status;	/* of its end, as waitpid() has it */
 };
 
 /* Before the URL in our environment is hidden: the command gets all of it as it was. */
-void	command_prepare(struct command *, char **argv);
-void	command_start(struct command *, int output, struct result *);	/* if there is one; -1: to our own output */
-void	command_reap(struct command *);		/* if it has ended */
-void	command_end(struct command *);		/* what still runs of it, and waits for that */
-void	command_free(struct command *);
+void	command_prepare(struct tested_command *, char **argv);
+/* Starts the command, if there is one.  An `output' of -1 is our own. */
+void	command_start(struct tested_command *, int output, struct test_result *);
+void	command_reap(struct tested_command *);		/* if it has ended */
+void	command_end(struct tested_command *);		/* what still runs of it, and waits for that */
+void	command_free(struct tested_command *);
 
 #endif

@@ -14,7 +14,7 @@ enum {
 	LEAD = 40		/* of these, before the first difference */
 };
 
-struct part {
+struct diff_part {
 	FILE		*to;
 	char		 sign;		/* '-', '+' or ' ' */
 	const char	*name;
@@ -99,7 +99,7 @@ character_start(struct rmq_bytes line, size_t at)
 }
 
 static void
-print_line(const struct part *p, size_t number, struct rmq_bytes line, size_t from)
+print_line(const struct diff_part *p, size_t number, struct rmq_bytes line, size_t from)
 {
 	bool cut = line.len - from > MOST_BYTES;
 	size_t start = character_start(line, from), end = cut ? character_start(line, from + MOST_BYTES) : line.len;
@@ -113,7 +113,7 @@ print_line(const struct part *p, size_t number, struct rmq_bytes line, size_t fr
 }
 
 static void
-print(const struct part *p, struct rmq_bytes text)
+print(const struct diff_part *p, struct rmq_bytes text)
 {
 	struct rmq_bytes line = first_line(text);
 
@@ -140,7 +140,7 @@ void
 diff_show(FILE *to, const char *name, struct rmq_bytes expected, struct rmq_bytes came)
 {
 	bool lines = has_lines(expected) || has_lines(came), both = expected.data != NULL && came.data != NULL;
-	struct part p = { to, '-', name, .line = lines };
+	struct diff_part p = { to, '-', name, .line = lines };
 	size_t same;
 
 	if (both && lines) {
@@ -159,5 +159,5 @@ diff_show(FILE *to, const char *name, struct rmq_bytes expected, struct rmq_byte
 void
 diff_show_same(FILE *to, const char *name, struct rmq_bytes came)
 {
-	print(&(struct part){ to, ' ', name, .line = has_lines(came) }, came);
+	print(&(struct diff_part){ to, ' ', name, .line = has_lines(came) }, came);
 }

@@ -6,7 +6,7 @@
 #include "expect/drain.h"
 
 void
-drain_request(struct drain *drain, struct rmq *mq, const char *queue)
+drain_request(struct expect_drain *drain, struct rmq *mq, const char *queue)
 {
 	if (drain->cookie == 0 && !drain->complete)
 		drain->cookie = rmq_look_at_queue(mq, queue);
@@ -14,7 +14,7 @@ drain_request(struct drain *drain, struct rmq *mq, const char *queue)
 
 /* If the broker refuses to count the queue, the request stays pending, so that the caller runs into its time limit. */
 void
-drain_event(struct drain *drain, const struct rmq_event *event)
+drain_event(struct expect_drain *drain, const struct rmq_event *event)
 {
 	if (event->type == RMQ_DELIVERED && drain->backlog > 0)
 		drain->backlog--;
@@ -33,7 +33,7 @@ drain_event(struct drain *drain, const struct rmq_event *event)
 }
 
 bool
-drain_is_behind_messages(const struct drain *drain)
+drain_is_behind_messages(const struct expect_drain *drain)
 {
 	return !drain->unknown && (drain->cookie != 0 || drain->backlog > 0);
 }

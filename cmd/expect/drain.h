@@ -14,7 +14,7 @@
 enum { DRAIN_TIMEOUT_MS = 5000 };
 
 /* Initialize this structure to zero. */
-struct drain {
+struct expect_drain {
 	uint64_t	 cookie;	/* ID of the pending request for the queue's depth; 0: none */
 	bool		 complete;
 	bool		 unknown;	/* the last answer was no count */
@@ -24,9 +24,9 @@ struct drain {
 };
 
 /* Asks the broker for the queue's depth, unless the drain is complete or a request is pending. */
-void	drain_request(struct drain *drain, struct rmq *mq, const char *queue);
-void	drain_event(struct drain *drain, const struct rmq_event *event);
+void	drain_request(struct expect_drain *drain, struct rmq *mq, const char *queue);
+void	drain_event(struct expect_drain *drain, const struct rmq_event *event);
 /* Whether arriving messages bring the proof nearer: they precede a requested count, or belong to the backlog. */
-bool	drain_is_behind_messages(const struct drain *drain);
+bool	drain_is_behind_messages(const struct expect_drain *drain);
 
 #endif

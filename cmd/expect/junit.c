@@ -72,7 +72,7 @@ put(FILE *to, const char *s)
 
 /* A failure is what was tested; an error is that it could not be. */
 static void
-put_result(FILE *to, const struct result *r)
+put_result(FILE *to, const struct test_result *r)
 {
 	const char *element = r->status == EX_FEWER ? "failure" : "error";
 

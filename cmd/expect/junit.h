@@ -14,7 +14,7 @@
 struct junit {
 	const char	*name;
 	int64_t		 took;		/* ms */
-	const struct result *result;
+	const struct test_result *result;
 };
 
 bool	junit_replaces(const char *path);	/* a file, not a pipe or a descriptor, which would get both texts */

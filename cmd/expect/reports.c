@@ -76,7 +76,7 @@ describe(const struct expect *what)
 }
 
 static bool
-write_file(const struct result *r)
+write_file(const struct test_result *r)
 {
 	const struct junit test = { name, rmq_now() - began, r };
 
@@ -91,7 +91,7 @@ reports_mark_unfinished(void)
 {
 	static char why[] = "the test has not ended";
 
-	if (may_be_stale && !write_file(&(struct result){ .status = EX_SOFTWARE, .why = why }))
+	if (may_be_stale && !write_file(&(struct test_result){ .status = EX_SOFTWARE, .why = why }))
 		exit(EX_CANTCREAT);
 	may_be_stale = false;
 }
@@ -131,7 +131,7 @@ print_name(void)
 }
 
 static void
-print_tap(const struct result *r)
+print_tap(const struct test_result *r)
 {
 	char *why = r->why != NULL ? escape_for(false, r->why, strlen(r->why)) : NULL;
 
@@ -145,7 +145,7 @@ print_tap(const struct result *r)
 }
 
 int
-reports_end(const struct result *r)
+reports_end(const struct test_result *r)
 {
 	bool written = file == NULL || (may_be_stale && r->status == EX_USAGE) || write_file(r);
 

@@ -17,7 +17,7 @@ fail_for_memory(void)
 }
 
 void
-result_fail(struct result *r, int status, const char *fmt, ...)
+result_fail(struct test_result *r, int status, const char *fmt, ...)
 {
 	va_list ap;
 
@@ -54,7 +54,7 @@ result_print_lines(FILE *to, const char *prefix, const char *text)
 }
 
 void
-result_tell(const struct result *r)
+result_tell(const struct test_result *r)
 {
 	if (r->why != NULL)
 		tool_warn("%s", r->why);
@@ -62,7 +62,7 @@ result_tell(const struct result *r)
 }
 
 void
-result_free(struct result *r)
+result_free(struct test_result *r)
 {
 	free(r->why);
 	rmq_buffer_free(&r->difference);

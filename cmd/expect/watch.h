@@ -17,13 +17,13 @@ struct watch {
 	const struct traits *traits;
 	struct rmq	*mq;
 	struct driver	 driver;
-	struct command	 command;
+	struct tested_command command;
 	struct hooks	*judge;		/* NULL: none */
 	struct browser	*browser;	/* NULL: an exchange is watched */
 	bool		 leaving;	/* the test is over, and the driver ends its run */
 	enum routing	 routing;	/* of the watched exchange */
-	struct drain	 drain;
-	struct result	 result;	/* a reason in it ends the test */
+	struct expect_drain drain;
+	struct test_result result;	/* a reason in it ends the test */
 	int64_t		 deadline;	/* negative: the binding does not stand yet */
 	uint64_t	 began_at;	/* the start of the test, in seconds since the epoch */
 	uint64_t	 came, fit, judged;	/* messages */

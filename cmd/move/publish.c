@@ -12,7 +12,7 @@
 #include "move/target.h"
 #include "tool/tool.h"
 
-struct publisher {
+struct publishing_target {
 	struct move_target target;
 	struct link	 link;
 	uint64_t	 abandoned;	/* coming RMQ_NACKED events that only report a cancelled retry */
@@ -42,7 +42,7 @@ has_room(const struct move_target *t)
 }
 
 static void
-follow_link(struct publisher *p, const struct rmq_event *e)
+follow_link(struct publishing_target *p, const struct rmq_event *e)
 {
 	struct move_target *t = &p->target;
 	const char *words = link_event(&p->link, e);
@@ -65,7 +65,7 @@ follow_link(struct publisher *p, const struct rmq_event *e)
 
 /* Whether a returned copy is a failure.  With --require-route=warn it counts as moved: the exchange may keep it. */
 static bool
-return_is_failure(struct publisher *p, const struct rmq_event *e)
+return_is_failure(struct publishing_target *p, const struct rmq_event *e)
 {
 	if (p->target.plan->route == ROUTE_YES)
 		return true;
@@ -78,7 +78,7 @@ return_is_failure(struct publisher *p, const struct rmq_event *e)
 }
 
 static bool
-is_failure(struct publisher *p, const struct rmq_event *e, struct move_failure *failure)
+is_failure(struct publishing_target *p, const struct rmq_event *e, struct move_failure *failure)
 {
 	*failure = (struct move_failure){ .cookie = e->cookie, .text = e->text, .exchange = e->exchange,
 	    .routing_key = e->routing_key };
@@ -105,7 +105,7 @@ is_failure(struct publisher *p, const struct rmq_event *e, struct move_failure *
 static bool
 next_failure(struct move_target *t, struct move_failure *failure)
 {
-	struct publisher *p = (struct publisher *)t;
+	struct publishing_target *p = (struct publishing_target *)t;
 	struct rmq_event e;
 
 	while (rmq_next(t->session, &e)) {
@@ -124,13 +124,13 @@ stop_retrying(struct move_target *t)
 	uint64_t before = rmq_counts(t->session).nacked;
 
 	rmq_stop_retrying(t->session);
-	((struct publisher *)t)->abandoned += rmq_counts(t->session).nacked - before;
+	((struct publishing_target *)t)->abandoned += rmq_counts(t->session).nacked - before;
 }
 
 static void
 close_session(struct move_target *t)
 {
-	((struct publisher *)t)->closing = true;
+	((struct publishing_target *)t)->closing = true;
 	rmq_close(t->session);
 }
 
@@ -179,7 +179,7 @@ static const struct target_ops ops = {
 struct move_target *
 move_open_publisher(const struct move_plan *plan, const struct rmq_config *config)
 {
-	struct move_target *t = target_new(sizeof(struct publisher), &ops, plan, "moved");
+	struct move_target *t = target_new(sizeof(struct publishing_target), &ops, plan, "moved");
 
 	t->state = TARGET_OPENING;
 	t->stalled = true;

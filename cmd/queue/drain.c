@@ -18,7 +18,7 @@
 enum { SAMPLE_PAUSE_MS = 500 };
 
 static void
-restart(struct drain *d)
+restart(struct queue_drain *d)
 {
 	for (size_t i = 0; i < d->count; i++)
 		d->queues[i].freshness = (struct freshness){ 0 };
@@ -26,7 +26,7 @@ restart(struct drain *d)
 }
 
 static void
-add_queue(struct drain *d, const char *name)
+add_queue(struct queue_drain *d, const char *name)
 {
 	for (size_t i = 0; i < d->count; i++)
 		if (strcmp(d->queues[i].name, name) == 0)
@@ -38,7 +38,7 @@ add_queue(struct drain *d, const char *name)
 }
 
 static void
-add_retry_queues(struct drain *d)
+add_retry_queues(struct queue_drain *d)
 {
 	json_t *rows = pages_with_prefix("queues", "disable_stats=true&columns=vhost,name", d->queues->name), *row;
 	const char *name;
@@ -55,9 +55,9 @@ add_retry_queues(struct drain *d)
 }
 
 void
-drain_start(struct drain *d, const char *queue, bool with_retries)
+drain_start(struct queue_drain *d, const char *queue, bool with_retries)
 {
-	*d = (struct drain){ .with_retries = with_retries, .max_pause_ms = INT64_MAX };
+	*d = (struct queue_drain){ .with_retries = with_retries, .max_pause_ms = INT64_MAX };
 	add_queue(d, queue);
 	strlcpy(d->backlog.queue, queue, sizeof d->backlog.queue);
 	if (with_retries)
@@ -66,7 +66,7 @@ drain_start(struct drain *d, const char *queue, bool with_retries)
 
 /* Returns whether statistics that were sampled after the last sign of a message show that the queue is empty. */
 static bool
-poll_queue(struct drain *d, struct drain_queue *q, const struct rmq_event *e, struct drain_backlog *backlog)
+poll_queue(struct queue_drain *d, struct drain_queue *q, const struct rmq_event *e, struct drain_backlog *backlog)
 {
 	struct statistics statistics = statistics_fetch(q->name);
 
@@ -110,7 +110,7 @@ ask(struct order_session *s, struct drain_queue *q, rmq_order *count, int64_t de
 }
 
 int
-drain_poll(struct drain *d, struct order_session *s, const struct rmq_event *e, int64_t deadline)
+drain_poll(struct queue_drain *d, struct order_session *s, const struct rmq_event *e, int64_t deadline)
 {
 	struct drain_backlog backlog = { 0 };
 	struct rmq_event answer = *e;
@@ -143,7 +143,7 @@ drain_poll(struct drain *d, struct order_session *s, const struct rmq_event *e, 
 }
 
 bool
-drain_is_done(const struct drain *d)
+drain_is_done(const struct queue_drain *d)
 {
 	return d->empty_polls >= (d->with_retries ? 2 : 1);
 }
@@ -174,7 +174,7 @@ count_dead(struct order_session *s, struct drain_queue *q, int64_t deadline)
 }
 
 void
-drain_report_dead(const struct drain *d, struct order_session *s, int64_t deadline)
+drain_report_dead(const struct queue_drain *d, struct order_session *s, int64_t deadline)
 {
 	struct drain_queue dead = { 0 };
 	int64_t count;

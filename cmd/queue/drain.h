@@ -22,7 +22,7 @@ struct drain_queue {
 	int64_t		 published;
 };
 
-struct drain {
+struct queue_drain {
 	bool		 with_retries;
 	char		 dead[NAME_BYTES + 1];	/* the name of the work queue's dead-letter queue, or "" */
 	struct drain_queue *queues;	/* the work queue, followed by its retry queues */
@@ -37,12 +37,12 @@ struct drain {
 	} backlog;
 };
 
-void	drain_start(struct drain *d, const char *queue, bool with_retries);	/* call api_open() first */
+void	drain_start(struct queue_drain *d, const char *queue, bool with_retries);	/* call api_open() first */
 /* Polls the queues once; `e' has the work queue's AMQP counts.  Reports any failure, and returns an exit status. */
-int	drain_poll(struct drain *d, struct order_session *s, const struct rmq_event *e, int64_t deadline);
+int	drain_poll(struct queue_drain *d, struct order_session *s, const struct rmq_event *e, int64_t deadline);
 /* Whether enough polls found all queues empty.  The caller must still verify the work queue's count over AMQP. */
-bool	drain_is_done(const struct drain *d);
+bool	drain_is_done(const struct queue_drain *d);
 /* Prints how many jobs the dead-letter queue holds, or that this is unknown.  Prints nothing if it is empty. */
-void	drain_report_dead(const struct drain *d, struct order_session *s, int64_t deadline);
+void	drain_report_dead(const struct queue_drain *d, struct order_session *s, int64_t deadline);
 
 #endif

@@ -19,7 +19,7 @@
 
 enum { PROBE_MS = 1000 };
 
-enum operand { OPERAND_NAME, OPERAND_GLOB, OPERAND_UNANSWERED };
+enum queue_operand { OPERAND_NAME, OPERAND_GLOB, OPERAND_UNANSWERED };
 
 static void
 add(struct selection *selection, const char *name, const json_t *row)
@@ -39,7 +39,7 @@ add(struct selection *selection, const char *name, const json_t *row)
  * an error when AMQP asks for a missing queue.  Without the API, a name must still work, and brackets alone are more
  * likely part of a missing queue's name than a glob.
  */
-static enum operand
+static enum queue_operand
 classify(struct order_session *s, const char *operand)
 {
 	struct rmq_error error = { 0 };
@@ -111,7 +111,7 @@ pattern_select(struct order_session *s, char **operands, struct selection *selec
 		record(selection, *operand);
 	}
 	for (; *operands != NULL; operands++) {
-		enum operand kind = classify(s, *operands);
+		enum queue_operand kind = classify(s, *operands);
 
 		if (kind == OPERAND_UNANSWERED)
 			return false;

@@ -11,7 +11,7 @@
 #include "tool/escape.h"
 #include "tool/plural.h"
 
-enum state { OK, WARNING, UNKNOWN, CRITICAL };	/* by rising severity */
+enum check_state { OK, WARNING, UNKNOWN, CRITICAL };	/* by rising severity */
 
 static const struct {
 	const char	*heading, *json;
@@ -22,8 +22,8 @@ static const struct {
 
 static const char *const labels[] = { "ready", "consumers", "unacked", "age" };
 
-static enum state
-worse(enum state a, enum state b)
+static enum check_state
+worse(enum check_state a, enum check_state b)
 {
 	return a > b ? a : b;
 }
@@ -35,7 +35,7 @@ violates(enum verdict_metric m, int64_t value, int64_t limit)
 }
 
 /* Rates one metric.  An unknown ready count is UNKNOWN even without a limit, since the queue then did not answer. */
-static enum state
+static enum check_state
 metric_state(const struct verdict *v, const struct verdict_queue *q, enum verdict_metric m)
 {
 	const struct threshold *t = &v->limits[m];
@@ -46,10 +46,10 @@ metric_state(const struct verdict *v, const struct verdict_queue *q, enum verdic
 	return violates(m, value, t->critical) ? CRITICAL : violates(m, value, t->warning) ? WARNING : OK;
 }
 
-static enum state
+static enum check_state
 queue_state(const struct verdict *v, const struct verdict_queue *q)
 {
-	enum state state = q->missing ? CRITICAL : OK;
+	enum check_state state = q->missing ? CRITICAL : OK;
 
 	for (enum verdict_metric m = VERDICT_READY; m < VERDICT_METRICS; m++)
 		state = worse(state, metric_state(v, q, m));
@@ -94,7 +94,7 @@ print_summary(const struct verdict *v, const struct verdict_queue *q)
 		return;
 	}
 	for (enum verdict_metric m = VERDICT_READY; m < VERDICT_METRICS; m++) {
-		enum state state = metric_state(v, q, m);
+		enum check_state state = metric_state(v, q, m);
 
 		if (!is_measured(v, m))
 			continue;
@@ -143,7 +143,7 @@ print_performance(const struct verdict *v, const struct verdict_queue *q, enum v
 
 /* Prints the status line.  Alerts get truncated, so the worst queues come first, and healthy ones only if all are. */
 static void
-print_line(const struct verdict *v, enum state overall)
+print_line(const struct verdict *v, enum check_state overall)
 {
 	const char *separator = " - ";
 
@@ -197,7 +197,7 @@ queue_json(const struct verdict *v, const struct verdict_queue *q)
 }
 
 static void
-print_json(const struct verdict *v, enum state overall)
+print_json(const struct verdict *v, enum check_state overall)
 {
 	json_t *queues = text_check(json_array());
 
@@ -212,7 +212,7 @@ print_json(const struct verdict *v, enum state overall)
 int
 verdict_print(const struct verdict *verdict)
 {
-	enum state overall = verdict->failure != NULL ? UNKNOWN : OK;
+	enum check_state overall = verdict->failure != NULL ? UNKNOWN : OK;
 
 	for (size_t i = 0; i < verdict->count; i++)
 		overall = worse(overall, queue_state(verdict, &verdict->queues[i]));

@@ -26,7 +26,7 @@ bool queue_wait_is_ping;
 
 static bool ready, empty, drained, done;
 static int64_t messages = -1, consumers = -1;
-static struct drain drain;	/* for --drained and --done */
+static struct queue_drain drain;	/* for --drained and --done */
 
 const struct opt queue_wait_options[] = {
 	{ .help = "For wait" },

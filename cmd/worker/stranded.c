@@ -17,7 +17,7 @@ open_api(const struct worker *w, int64_t end)
 
 /* Returns -1 if the API does not answer.  A queue that is missing, or has no sample yet, counts as empty. */
 static int64_t
-count_stranded(const struct copies *c)
+count_stranded(const struct retry_copies *c)
 {
 	char name[POLICY_NAME];
 	int64_t sum = 0;

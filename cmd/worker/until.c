@@ -168,7 +168,7 @@ static struct finish_facts
 gather_facts(struct worker *w, unsigned i, const struct rmq_event *e)
 {
 	struct worker_queue *q = &w->queues[i];
-	const struct copies *c = &q->copies;
+	const struct retry_copies *c = &q->copies;
 	const struct departures *d = &c->departures;
 	struct rmq_window window = rmq_window(w->mq, i);
 	int64_t now = rmq_now(), quiet_ms = now - w->counters.active_at;

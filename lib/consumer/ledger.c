@@ -7,7 +7,7 @@
 
 enum { RECENT_SLOTS = 4096, SAMPLE_BYTES = 512, ACKED_BITS = 1 << 17, MAX_ACKED = ACKED_BITS / 16 };
 
-struct entry {
+struct ledger_entry {
 	uint64_t	 tag, fingerprint;
 	struct account	*account;	/* the consumer's totals; NULL once the delivery is acked or rejected */
 	unsigned	 subscription;
@@ -26,11 +26,11 @@ struct recent {
 };
 
 struct ledger {
-	struct entry	*entries;	/* deliveries in tag order; those in [first, end) are in use */
+	struct ledger_entry *entries;	/* deliveries in tag order; those in [first, end) are in use */
 	size_t		 first, end, size, count;
 	struct debt	*debts;		/* messages of lost connections that should come again, sorted by fingerprint */
 	size_t		 ndebts;
-	struct entry	 arriving;	/* the incomplete delivery; its account is NULL if there is none */
+	struct ledger_entry arriving;	/* the incomplete delivery; its account is NULL if there is none */
 	struct recent	 recent[RECENT_SLOTS];
 	size_t		 acked_count;
 	uint8_t		 acked[ACKED_BITS / 8];	/* a bit for the fingerprint of each recently acknowledged message */
@@ -153,7 +153,7 @@ static bool
 make_room(struct ledger *l)
 {
 	size_t size = l->size == 0 ? 64 : 2 * l->size, kept = 0;
-	struct entry *entries;
+	struct ledger_entry *entries;
 
 	for (size_t i = l->first; i < l->end; i++)
 		if (l->entries[i].account != NULL)
@@ -184,7 +184,7 @@ ledger_delivered(struct ledger *l, struct account *a, unsigned subscription, str
 
 	if (l->end == l->size && !make_room(l))
 		return false;
-	l->entries[l->end++] = (struct entry){ d->tag, print, a, subscription, d->redelivered };
+	l->entries[l->end++] = (struct ledger_entry){ d->tag, print, a, subscription, d->redelivered };
 	l->arriving.account = NULL;
 	l->count++;
 	a->unsettled++;
@@ -203,7 +203,7 @@ void
 ledger_arriving(struct ledger *l, struct account *a, const struct rmq_delivery *d, uint64_t size)
 {
 	if (l->arriving.account == NULL && d->body.len >= beginning(d, size).len)
-		l->arriving = (struct entry){ .fingerprint = fingerprint_beginning(d, size), .account = a };
+		l->arriving = (struct ledger_entry){ .fingerprint = fingerprint_beginning(d, size), .account = a };
 }
 
 static size_t
@@ -223,7 +223,7 @@ lower_bound(const struct ledger *l, uint64_t tag)
 }
 
 static void
-settle(struct ledger *l, struct entry *e, bool requeue)
+settle(struct ledger *l, struct ledger_entry *e, bool requeue)
 {
 	if (e->account == NULL)
 		return;
@@ -240,7 +240,7 @@ settle(struct ledger *l, struct entry *e, bool requeue)
  * first delivery alone, so that redeliveries which go round in circles never look new.
  */
 static bool
-note_acked(struct ledger *l, const struct entry *e)
+note_acked(struct ledger *l, const struct ledger_entry *e)
 {
 	uint8_t *byte = &l->acked[e->fingerprint / 8 % sizeof l->acked], bit = (uint8_t)(1U << e->fingerprint % 8);
 	bool is_new = !e->redelivered || (*byte & bit) == 0;
@@ -278,7 +278,7 @@ add_debts(struct ledger *l)
 	if (debts == NULL)
 		return false;
 	for (size_t i = l->first; i <= l->end; i++) {
-		const struct entry *e = i < l->end ? &l->entries[i] : &l->arriving;
+		const struct ledger_entry *e = i < l->end ? &l->entries[i] : &l->arriving;
 
 		if (e->account != NULL) {
 			debts[n++] = (struct debt){ e->fingerprint, 1 };

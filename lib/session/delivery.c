@@ -169,7 +169,7 @@ note_incomplete(struct rmq *mq, struct rmq_bytes method, const struct content_he
 void
 delivery_incomplete(struct rmq *mq)
 {
-	const struct content *c = &mq->content;
+	const struct arriving_content *c = &mq->content;
 	struct rmq_bytes frame = body_so_far(&mq->connection, 0);
 	struct content_header h;
 
@@ -257,7 +257,7 @@ add_header(struct rmq *mq, const struct frame *f)
 static bool
 add_body(struct rmq *mq, const struct frame *f)
 {
-	struct content *c = &mq->content;
+	struct arriving_content *c = &mq->content;
 
 	if (f->type != FRAME_BODY || f->payload.len > c->body_size - c->body.len)
 		return session_fail(mq, RMQ_PROTOCOL, 0, "protocol error: a message's body does not match its header");
@@ -268,7 +268,7 @@ add_body(struct rmq *mq, const struct frame *f)
 static int
 collected(struct rmq *mq, struct rmq_event *ev)
 {
-	struct content *c = &mq->content;
+	struct arriving_content *c = &mq->content;
 	struct content_header h;
 	struct rmq_bytes method = { c->method.len, c->method.data }, header = { c->header.len, c->header.data };
 	struct rmq_bytes body = { c->body.len, c->body.data };
@@ -282,7 +282,7 @@ collected(struct rmq *mq, struct rmq_event *ev)
 int
 delivery_part(struct rmq *mq, const struct frame *f, struct rmq_event *ev)
 {
-	struct content *c = &mq->content;
+	struct arriving_content *c = &mq->content;
 
 	if (c->id == 0)
 		return session_fail(mq, RMQ_PROTOCOL, 0, "protocol error: a content frame outside a message");

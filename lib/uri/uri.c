@@ -21,7 +21,7 @@
 #define TEXT_MAX	8192
 #define NAME_MAX_BYTES	255	/* AMQP's short strings; enough for the DNS too */
 
-struct parts {
+struct uri_parts {
 	struct span	 user_info, hosts, path, query;
 	bool		 has_user_info, ambiguous;
 };
@@ -84,7 +84,7 @@ ends_in_parameter(struct span text)
 
 /* A bare / ? or # in a password is accepted where the address has no other reading. */
 static bool
-split_user_info(struct parts *parts, struct span *rest, struct rmq_error *e)
+split_user_info(struct uri_parts *parts, struct span *rest, struct rmq_error *e)
 {
 	struct span tail = *rest, authority = span_cut(&tail, "/?#");
 	bool unescaped = !span_has(authority, '@') && span_has(tail, '@') && starts_with_login(authority);
@@ -113,7 +113,7 @@ is_evident_host(struct span hosts)
 
 /* In user:12/ab@host and user:a@b/c@host:5672, host and virtual host, which messages show, would be the password. */
 static bool
-may_hold_password(const struct parts *parts)
+may_hold_password(const struct uri_parts *parts)
 {
 	struct span path = parts->path;
 
@@ -126,9 +126,9 @@ may_hold_password(const struct parts *parts)
 }
 
 static bool
-split(struct parts *parts, struct span rest, struct rmq_error *e)
+split(struct uri_parts *parts, struct span rest, struct rmq_error *e)
 {
-	*parts = (struct parts){ 0 };
+	*parts = (struct uri_parts){ 0 };
 	if (!split_user_info(parts, &rest, e))
 		return false;
 	parts->hosts = span_cut(&rest, "/?#");
@@ -147,7 +147,7 @@ split(struct parts *parts, struct span rest, struct rmq_error *e)
 
 /* A user without a password has an empty one; the default password is for the default user alone. */
 static bool
-parse_user_info(struct rmq_uri *u, const struct parts *parts, struct rmq_error *e)
+parse_user_info(struct rmq_uri *u, const struct uri_parts *parts, struct rmq_error *e)
 {
 	struct span user = span("guest"), password = user;
 
@@ -289,7 +289,7 @@ parse_vhost(struct rmq_uri *u, struct span path, struct rmq_error *e)
 static bool
 parse(struct rmq_uri *u, const char *text, struct rmq_error *e)
 {
-	struct parts parts;
+	struct uri_parts parts;
 	struct span rest;
 
 	if (strstr(text, RMQ_PEM_BEGIN " ") != NULL)
@@ -349,7 +349,7 @@ cross_out(char *from, const char *end)
 static void
 hide_secrets(char *text, char *authority)
 {
-	struct parts parts;
+	struct uri_parts parts;
 	struct span secret;
 	char *colon, *at;
 

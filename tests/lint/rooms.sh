@@ -71,6 +71,18 @@ text='(\b(e|ev|error|event|answer|r)|\))(->|\.)text|refused_text|reply_text|rmq_
 words='inequivalent|invalid arg |current is|rabbit_[a-z]+_queue|(FOUND|FAILED|REFUSED|ALLOWED) - '
 refuse "only lib/wire/refusal.c may match a broker's error text" "${search}[^,]*($text)|\"[^\"]*($words)" $others
 
+# A file that included both headers could pass one type for the other.
+grep -E '^(struct|enum|union) [a-z_0-9]+ \{' $lib $cmd | awk -F '[: ]' '
+{ count[$3]++; files[$3] = files[$3] " " $1 }
+END {
+	for (tag in count)
+		if (count[tag] > 1 && files[tag] ~ /\.h/) {
+			print "several types have the tag " tag ":" files[tag]
+			bad = 1
+		}
+	exit bad
+}' >&2 || bad=1
+
 for file in $lib $cmd; do
 	head -n 1 "$file" | grep -q 'SPDX-License-Identifier: MIT' || {
 		echo "$file: no licence in its first line" >&2

@@ -29,7 +29,7 @@ static const struct {
 	[BACKUP_RESCUED] = { "rescued", ".jsonl", .flushes = true },
 };
 
-struct record {
+struct backup_record {
 	const struct rmq_bytes *pieces;
 	size_t		 count, len;
 };
@@ -66,7 +66,7 @@ may_grow(struct backup *b, uint64_t size)
 
 /* A cut record would be sent as a whole message, so it is taken out again. */
 static bool
-append(struct backup *b, struct record r)
+append(struct backup *b, struct backup_record r)
 {
 	if (!may_grow(b, b->size + r.len))
 		return false;
@@ -104,7 +104,7 @@ create(struct backup *b)
 
 /* Writes the earlier records and the new one to a later folder.  If none takes them, the old file stays as it is. */
 static bool
-append_elsewhere(struct backup *b, struct record r)
+append_elsewhere(struct backup *b, struct backup_record r)
 {
 	for (enum backup_folder folder = b->is_open ? b->folder + 1 : 0; folder < BACKUP_FOLDERS; folder++) {
 		struct backup next = { b->kind, b->subject, .folder = folder };
@@ -126,7 +126,7 @@ append_elsewhere(struct backup *b, struct record r)
 bool
 backup_add(struct backup *b, const struct rmq_bytes *pieces, size_t count)
 {
-	struct record r = { pieces, count };
+	struct backup_record r = { pieces, count };
 
 	for (size_t i = 0; i < count; i++)
 		r.len += pieces[i].len;

@@ -16,7 +16,7 @@
 
 enum { MAX_WIDTH = 48 };	/* values longer than this do not widen their column */
 
-struct row {
+struct summary_row {
 	const char	*key;
 	long long	 count;
 };
@@ -157,7 +157,7 @@ summary_reset(void)
 static int
 compare_rows(const void *left, const void *right)
 {
-	const struct row *a = left, *b = right;
+	const struct summary_row *a = left, *b = right;
 
 	if (a->count != b->count)
 		return a->count > b->count ? -1 : 1;
@@ -176,7 +176,7 @@ next_column(const char **rest)
 
 /* The last column gets width 0, so that no line ends with blanks. */
 static int *
-measure_columns(const struct row *rows, size_t nrows)
+measure_columns(const struct summary_row *rows, size_t nrows)
 {
 	int *widths = calloc(fields.count, sizeof *widths);
 
@@ -222,7 +222,7 @@ end_row(struct output *out)
 }
 
 static void
-print_table(struct output *out, const struct row *rows, size_t nrows)
+print_table(struct output *out, const struct summary_row *rows, size_t nrows)
 {
 	size_t ncolumns = fields.count;
 	int *widths = measure_columns(rows, nrows);
@@ -245,7 +245,7 @@ print_table(struct output *out, const struct row *rows, size_t nrows)
 }
 
 static void
-print_record(struct output *out, const struct row *row)
+print_record(struct output *out, const struct summary_row *row)
 {
 	char head[64];
 
@@ -264,7 +264,7 @@ void
 summary_print(struct output *out)
 {
 	const char *text;
-	struct row *rows;
+	struct summary_row *rows;
 	size_t nrows = 0;
 	json_t *count;
 
@@ -273,7 +273,7 @@ summary_print(struct output *out)
 	if ((rows = calloc(json_object_size(counts), sizeof *rows)) == NULL)
 		out_of_memory();
 	json_object_foreach(counts, text, count)
-		rows[nrows++] = (struct row){ text, json_integer_value(count) };
+		rows[nrows++] = (struct summary_row){ text, json_integer_value(count) };
 	qsort(rows, nrows, sizeof *rows, compare_rows);
 	if (out->escape && !output_options.json)
 		print_table(out, rows, nrows);

@@ -21,7 +21,7 @@ enum {
 static const double max_chance = 1.0 / 1024;
 
 /* The run of printable characters that ends at the last byte examined. */
-struct text {
+struct shred_text {
 	double		 chance;	/* the probability that random bytes form such a run */
 	int		 incomplete;	/* bytes that are missing from the last UTF-8 character */
 };
@@ -47,13 +47,13 @@ looks_random(const struct sample *sample)
 
 /* Adds a byte to the run of text.  Returns the probability of such a run in random bytes, counting its newlines. */
 static double
-text_extend(struct text *t, unsigned char byte)
+text_extend(struct shred_text *t, unsigned char byte)
 {
 	const double newline = 1.0 / (UCHAR_MAX + 1), character = 0.42;
 	double chance = t->chance;
 
 	if (byte == '\n') {
-		*t = (struct text){ .chance = newline };
+		*t = (struct shred_text){ .chance = newline };
 		return chance * newline;
 	}
 	if (t->incomplete > 0 && (byte & 0xc0) == 0x80)
@@ -94,7 +94,7 @@ is_shredded(struct candidate *c)
 {
 	uint64_t size = c->file.info.size;
 	struct sample block = { .len = SAMPLE_SIZE };
-	struct text text = { .chance = 1 };
+	struct shred_text text = { .chance = 1 };
 
 	if (size % BLOCK_SIZE != 0)
 		return false;

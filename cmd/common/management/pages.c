@@ -13,7 +13,7 @@
 enum { ROWS_PER_PAGE = 500, MAX_PAGES = 2000, MAX_PASSES = 3 };
 enum { FILTER_SIZE = 1024 };	/* RabbitMQ 4.3 refuses a longer regular expression */
 
-struct listing {
+struct api_listing {
 	const char	*resource, *query;
 	const char	*glob, *name;	/* a row is kept if its name matches either, or if both are NULL */
 	json_t		*rows;
@@ -23,7 +23,7 @@ static const char literal[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvw
 
 /* The broker is asked to filter by a literal part of the name or glob, so that fewer pages are needed. */
 static json_t *
-fetch_page(const struct listing *l, int number)
+fetch_page(const struct api_listing *l, int number)
 {
 	const char *substring = l->glob != NULL ? l->glob + strspn(l->glob, "*?") : l->name != NULL ? l->name : "";
 	int len = (int)strspn(substring, literal);
@@ -39,7 +39,7 @@ fetch_page(const struct listing *l, int number)
 }
 
 static bool
-is_wanted(const struct listing *l, const char *name)
+is_wanted(const struct api_listing *l, const char *name)
 {
 	if (l->name != NULL && strcmp(l->name, name) == 0)
 		return true;
@@ -47,7 +47,7 @@ is_wanted(const struct listing *l, const char *name)
 }
 
 static void
-add_rows(struct listing *l, const json_t *items)
+add_rows(struct api_listing *l, const json_t *items)
 {
 	json_t *row;
 	size_t i;
@@ -75,7 +75,7 @@ try_get(const char *resource, const char *query, int64_t end)
 
 /* Replaces the rows with those of a single request.  On failure, it leaves them alone and returns false. */
 static bool
-read_unpaged(struct listing *l, int64_t end)
+read_unpaged(struct api_listing *l, int64_t end)
 {
 	json_t *items = try_get(l->resource, l->query, end);
 	bool ok = json_is_array(items);
@@ -91,7 +91,7 @@ read_unpaged(struct listing *l, int64_t end)
 
 /* Reads every page.  Returns false if the list shrank meanwhile, as rows may have moved to a page already read. */
 static bool
-read_pages(struct listing *l)
+read_pages(struct api_listing *l)
 {
 	json_int_t pages = 1, previous_count = 0, count;
 	bool complete = true;
@@ -131,7 +131,7 @@ check_vhost(void)
 }
 
 static json_t *
-fetch(struct listing l)
+fetch(struct api_listing l)
 {
 	l.rows = text_check(json_object());
 	for (int pass = 1; !read_pages(&l); pass++) {
@@ -149,13 +149,13 @@ fetch(struct listing l)
 json_t *
 pages_fetch(const char *resource, const char *query, const char *glob)
 {
-	return fetch((struct listing){ resource, query, .glob = glob });
+	return fetch((struct api_listing){ resource, query, .glob = glob });
 }
 
 json_t *
 pages_match(const char *resource, const char *query, const char *glob)
 {
-	return fetch((struct listing){ resource, query, .glob = glob, .name = glob });
+	return fetch((struct api_listing){ resource, query, .glob = glob, .name = glob });
 }
 
 json_t *
@@ -182,7 +182,7 @@ pages_find(const char *resource, const char *query, const char *name)
 	if (row != NULL)
 		return row;
 	api_fail_if_unavailable(resource, &error);
-	rows = fetch((struct listing){ resource, query, .name = name });
+	rows = fetch((struct api_listing){ resource, query, .name = name });
 	row = json_incref(json_object_get(rows, name));
 	json_decref(rows);
 	return row;
@@ -191,7 +191,7 @@ pages_find(const char *resource, const char *query, const char *name)
 json_t *
 pages_try(const char *resource, const char *query, int64_t end)
 {
-	struct listing l = { .resource = resource, .query = query };
+	struct api_listing l = { .resource = resource, .query = query };
 
 	return read_unpaged(&l, end) ? l.rows : NULL;
 }
@@ -220,7 +220,7 @@ make_filter(char filter[static FILTER_SIZE], char **globs)
 
 /* Adds the rows that match the filter.  Returns the number of pages of the unfiltered list, or 0 on failure. */
 static int
-try_filtered(struct listing *l, const char *filter, int max_pages, int64_t deadline)
+try_filtered(struct api_listing *l, const char *filter, int max_pages, int64_t deadline)
 {
 	int total = 0;
 	bool ok = true;
@@ -248,7 +248,7 @@ try_filtered(struct listing *l, const char *filter, int max_pages, int64_t deadl
 json_t *
 pages_try_matching(const char *resource, const char *query, char **globs, int max_pages, int64_t deadline)
 {
-	struct listing l = { resource, query, .rows = text_check(json_object()) };
+	struct api_listing l = { resource, query, .rows = text_check(json_object()) };
 	char filter[FILTER_SIZE], **end = globs;
 	int n, all_pages;
 

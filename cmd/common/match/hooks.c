@@ -22,8 +22,8 @@ enum { QUOTED_OUTPUT = 300 };	/* the most bytes of a failed --judge command's ou
 
 enum stage { JUDGE, TRANSFORM, FINISHED };
 
-struct entry {
-	STAILQ_ENTRY(entry) next;
+struct hooks_entry {
+	STAILQ_ENTRY(hooks_entry) next;
 	enum stage	 stage;
 	struct hooks_result result;
 	char		*bytes;		/* the allocation that holds the delivery's copied data */
@@ -32,9 +32,9 @@ struct entry {
 
 struct hooks {
 	struct hooks_config config;
-	STAILQ_HEAD(, entry) pending;	/* deliveries in order; only the first has a running command */
+	STAILQ_HEAD(, hooks_entry) pending;	/* deliveries in order; only the first has a running command */
 	size_t		 count;
-	struct entry	*returned;	/* the entry that hooks_next() last returned; freed by its next call */
+	struct hooks_entry *returned;	/* the entry that hooks_next() last returned; freed by its next call */
 	struct capture	 captures[FINISHED];
 	struct environ	 environ;
 	char		 error[1024];
@@ -55,7 +55,7 @@ hooks_open(const struct hooks_config *config)
 }
 
 static void
-finish(struct entry *e, enum hooks_outcome outcome)
+finish(struct hooks_entry *e, enum hooks_outcome outcome)
 {
 	e->stage = FINISHED;
 	e->result.outcome = outcome;
@@ -65,7 +65,7 @@ void
 hooks_submit(struct hooks *h, const struct rmq_delivery *delivery, const char *queue, bool skip)
 {
 	size_t size = rmq_bytes(queue).len + 1;
-	struct entry *e = match_allocated(calloc(1, sizeof *e + size));
+	struct hooks_entry *e = match_allocated(calloc(1, sizeof *e + size));
 
 	if (queue != NULL)
 		memcpy(e->queue, queue, size);
@@ -86,13 +86,13 @@ hooks_pending(const struct hooks *h)
 }
 
 static char **
-command_of(const struct hooks *h, const struct entry *e)
+command_of(const struct hooks *h, const struct hooks_entry *e)
 {
 	return e->stage == JUDGE ? h->config.judge : h->config.transform;
 }
 
 static __attribute__((format(printf, 4, 5))) void
-fail(struct hooks *h, struct entry *e, int status, const char *format, ...)
+fail(struct hooks *h, struct hooks_entry *e, int status, const char *format, ...)
 {
 	va_list ap;
 
@@ -105,7 +105,7 @@ fail(struct hooks *h, struct entry *e, int status, const char *format, ...)
 }
 
 static void
-start(struct hooks *h, struct entry *e, struct rmq *mq)
+start(struct hooks *h, struct hooks_entry *e, struct rmq *mq)
 {
 	const struct rmq_delivery *d = &e->result.delivery;
 	const struct capture_options options = { .timeout_ms = h->config.timeout_ms,
@@ -141,7 +141,7 @@ errors_of(const struct capture *c)
 
 /* A shell or env(1) that cannot run the real command exits with 126 or 127, which is not the message's fault. */
 static void
-report_failure(struct hooks *h, struct entry *e, enum capture_state state, int code)
+report_failure(struct hooks *h, struct hooks_entry *e, enum capture_state state, int code)
 {
 	const char *what = e->stage == JUDGE ? "cannot judge a message" : "cannot transform a message";
 	const char *name = command_of(h, e)[0];
@@ -163,7 +163,7 @@ report_failure(struct hooks *h, struct entry *e, enum capture_state state, int c
 }
 
 static void
-complete_stage(struct hooks *h, struct entry *e, enum capture_state state)
+complete_stage(struct hooks *h, struct hooks_entry *e, enum capture_state state)
 {
 	const struct capture *c = &h->captures[e->stage];
 	int code = state == CAPTURE_EXITED && WIFEXITED(c->status) ? WEXITSTATUS(c->status) : -1;
@@ -193,7 +193,7 @@ complete_stage(struct hooks *h, struct entry *e, enum capture_state state)
  * of quick commands cannot delay heartbeats and signals.
  */
 static bool
-advance(struct hooks *h, struct entry *e, struct rmq *mq)
+advance(struct hooks *h, struct hooks_entry *e, struct rmq *mq)
 {
 	enum capture_state state;
 
@@ -243,7 +243,7 @@ hooks_prepare(const struct hooks *h, struct pollfd *fd)
 void
 hooks_cancel(struct hooks *h)
 {
-	struct entry *e;
+	struct hooks_entry *e;
 
 	if (h == NULL)
 		return;

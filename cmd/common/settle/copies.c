@@ -16,7 +16,7 @@ enum {
 	BACKOFF_MS = 1000
 };
 
-enum state { DUE, IN_FLIGHT, FAILED, TO_RECLAIM, RECLAIMED, STATES };
+enum copy_state { DUE, IN_FLIGHT, FAILED, TO_RECLAIM, RECLAIMED, STATES };
 
 struct copies {
 	struct rmq	*mq;
@@ -42,7 +42,7 @@ copies_new(const struct rmq_config *config, struct rmq *mq, struct notices *noti
 	own.nack_limit = NACK_LIMIT_MS;
 	*c = (struct copies){ .mq = mq, .notices = notices, .outbox = outbox_new(&own, "requeued messages"),
 	    .retry_at = -1 };
-	for (enum state state = DUE; state < STATES; state++)
+	for (enum copy_state state = DUE; state < STATES; state++)
 		TAILQ_INIT(&c->originals[state]);
 	return c;
 }
@@ -278,7 +278,7 @@ copies_close(struct copies *c)
 void
 copies_each(const struct copies *c, held_visitor *visit, void *arg)
 {
-	for (enum state state = DUE; state < RECLAIMED; state++)
+	for (enum copy_state state = DUE; state < RECLAIMED; state++)
 		held_each(&c->originals[state], visit, arg);
 }
 
@@ -289,7 +289,7 @@ copies_lost(struct copies *c)
 	report_failed(c);
 	if (!TAILQ_EMPTY(&c->originals[IN_FLIGHT]))
 		outbox_reset(c->outbox);
-	for (enum state state = DUE; state < STATES; state++)
+	for (enum copy_state state = DUE; state < STATES; state++)
 		held_forget_all(&c->originals[state]);
 }
 

@@ -12,14 +12,14 @@
 
 enum { RECOUNT_WINDOW = 4096 };
 
-struct recount {
+struct worker_recount {
 	uint64_t	 acked[RECOUNT_WINDOW];	/* a ring of the last acknowledged messages, as policy_name() hashes */
 	size_t		 total;
 	size_t		 repeats;
 };
 
-void	recount_acked(struct recount *recount, uint64_t message);
+void	recount_acked(struct worker_recount *recount, uint64_t message);
 /* Call for each redelivery after a lost connection. */
-void	recount_redelivered(struct recount *recount, uint64_t message);
+void	recount_redelivered(struct worker_recount *recount, uint64_t message);
 
 #endif

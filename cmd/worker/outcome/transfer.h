@@ -6,6 +6,6 @@
 #include "worker/outcome/outcome.h"
 
 /* Call for each queue in each loop iteration. */
-void	transfer_run(struct outcomes *o, struct copies *copies, int64_t now);
+void	transfer_run(struct outcomes *o, struct retry_copies *copies, int64_t now);
 
 #endif

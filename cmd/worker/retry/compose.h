@@ -23,7 +23,8 @@
 #include "worker/job/tasks.h"
 
 /* Publishes the copy to queue `target' through c->outbox, which must be ready.  `from' delivered the original. */
-bool	compose_copy(const struct copies *c, struct rmq *from, struct task *t, const char *target, struct rmq_error *e);
+bool	compose_copy(const struct retry_copies *c, struct rmq *from, struct task *t, const char *target,
+	    struct rmq_error *e);
 /* Removes the headers that a copy has gained, for a message that is no longer that job. */
 void	compose_remove_headers(struct rmq_table *headers);
 

@@ -33,7 +33,7 @@ struct retry_count {
 	bool		 refused;	/* A refusal closes the channel, so the count is not repeated. */
 };
 
-struct copies {
+struct retry_copies {
 	enum copies_state	 state;
 	struct outbox		*outbox;	/* NULL before copies_look() */
 	struct delayed		 delayed;
@@ -62,29 +62,29 @@ struct copies {
 	int64_t			 warn_at;	/* of a missing connection; 0: none is awaited */
 };
 
-void	copies_look(struct copies *c, struct rmq *mq, const struct rmq_config *config, const char *queue);
-void	copies_do_without(struct copies *c, const struct rmq_config *config, const char *queue);	/* instead */
-void	copies_answered(struct copies *c, struct rmq *mq, const struct rmq_event *e);	/* for every answer */
-bool	copies_provide(struct copies *c, struct rmq *mq);	/* at every turn; true: a declaration has ended */
-const char *copies_remedy(const struct copies *c);	/* for COPIES_OFF */
-void	copies_warn_off(struct copies *c);	/* once, if that is the state */
+void	copies_look(struct retry_copies *c, struct rmq *mq, const struct rmq_config *config, const char *queue);
+void	copies_do_without(struct retry_copies *c, const struct rmq_config *config, const char *queue);	/* instead */
+void	copies_answered(struct retry_copies *c, struct rmq *mq, const struct rmq_event *e);	/* for every answer */
+bool	copies_provide(struct retry_copies *c, struct rmq *mq);	/* at every turn; true: a declaration has ended */
+const char *copies_remedy(const struct retry_copies *c);	/* for COPIES_OFF */
+void	copies_warn_off(struct retry_copies *c);	/* once, if that is the state */
 /* Once, if the task's queue has a delivery limit that leads nowhere known.  `counts': this requeue uses it up. */
 void	copies_warn_route(const struct task *t, bool counts);
 void	copies_warn_past_limit(const struct task *t);	/* instead of that, if a requeued job has outlived the limit */
-void	copies_recount(struct copies *c, struct rmq *mq, bool verify);	/* while no delivery is unsettled */
-int64_t	copies_waiting(const struct copies *c);	/* in the retry queues, by that count */
-void	copies_delivered(struct copies *c, const struct rmq_delivery *d);	/* a retry lowers it */
-int64_t	copies_dead_lettered(const struct copies *c);	/* missing jobs that the growth of QUEUE.dead explains */
-void	copies_warn_waiting(const struct copies *c);	/* of those, which --until-empty leaves */
-void	copies_warn_given_up(const struct copies *c);	/* says where the jobs are that nobody will retry */
-bool	copies_target(const struct copies *c, int64_t delay, char name[POLICY_NAME]);	/* as retry_name() */
+void	copies_recount(struct retry_copies *c, struct rmq *mq, bool verify);	/* while no delivery is unsettled */
+int64_t	copies_waiting(const struct retry_copies *c);	/* in the retry queues, by that count */
+void	copies_delivered(struct retry_copies *c, const struct rmq_delivery *d);	/* a retry lowers it */
+int64_t	copies_dead_lettered(const struct retry_copies *c);	/* missing jobs that seem to be in QUEUE.dead */
+void	copies_warn_waiting(const struct retry_copies *c);	/* of those, which --until-empty leaves */
+void	copies_warn_given_up(const struct retry_copies *c);	/* says where the jobs are that nobody will retry */
+bool	copies_target(const struct retry_copies *c, int64_t delay, char name[POLICY_NAME]);	/* as retry_name() */
 /* Names the i-th quorum retry queue that is in use, or returns false if there are no more. */
-bool	copies_name_quorum_queue(const struct copies *c, size_t i, char name[POLICY_NAME]);
-void	copies_retract(struct copies *c, const char *why);	/* a copy has shown that the queues cannot be used */
-bool	copies_postponed(const struct copies *c);	/* declaring them met a limit or an outage of the broker */
+bool	copies_name_quorum_queue(const struct retry_copies *c, size_t i, char name[POLICY_NAME]);
+void	copies_retract(struct retry_copies *c, const char *why);	/* a copy found the queues unusable */
+bool	copies_postponed(const struct retry_copies *c);	/* declaring them met a limit or an outage of the broker */
 /* `missing' is NULL after that.  Returns false if this worker may not declare them, or has just failed to. */
-bool	copies_redeclare(struct copies *c, const struct rmq *mq, const char *missing);
+bool	copies_redeclare(struct retry_copies *c, const struct rmq *mq, const char *missing);
 /* False: it can never be sent as it is; else t->outgoing is NULL as long as there is no room for it. */
-bool	copies_send(struct copies *, struct rmq *from, struct task *, struct rmq_error *);
+bool	copies_send(struct retry_copies *, struct rmq *from, struct task *, struct rmq_error *);
 
 #endif

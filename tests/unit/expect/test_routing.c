@@ -42,7 +42,7 @@ types_of_exchanges(void **state)
 }
 
 static bool
-completes(struct drain *drain, uint32_t depth)
+completes(struct expect_drain *drain, uint32_t depth)
 {
 	drain->cookie = 1;
 	drain_event(drain,
@@ -53,7 +53,7 @@ completes(struct drain *drain, uint32_t depth)
 static void
 draining_ends_after_the_backlog(void **state)
 {
-	struct drain idle = { 0 }, busy = { 0 };
+	struct expect_drain idle = { 0 }, busy = { 0 };
 
 	(void)state;
 	assert_false(completes(&idle, 0));
