@@ -185,7 +185,7 @@ reject_read_lines(struct rpc_run *run)
 	in->max_message = SIZE_MAX;
 	for (;;) {
 		if (run->rejects.keeps)
-			input_complete_record(in, run->signal != 0);
+			input_complete_record(in, run->interrupt.signal != 0);
 		if ((status = input_next(in, &line)) != INPUT_RECORD)
 			break;
 		rejects_write_piece(&run->rejects, line, true);

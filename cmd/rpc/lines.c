@@ -240,11 +240,9 @@ check_signal(struct rpc_run *run)
 {
 	int sig = loop_signal();
 
-	if (sig != 0 && run->signal != 0)
+	if (sig != 0 && !interrupt_note(&run->interrupt, sig))
 		run->exit_by = rmq_now();
-	else if (sig != 0)
-		run->signal = sig;
-	return run->signal != 0;
+	return run->interrupt.signal != 0;
 }
 
 static void
@@ -304,7 +302,7 @@ take_turn(struct rpc_run *run)
 		check_session(run);
 	}
 	check_times(run);
-	if (run->signal != 0)
+	if (run->interrupt.signal != 0)
 		interrupt(run);
 	rpc_print_replies(run);
 	if (run->out.error != 0)
@@ -390,7 +388,8 @@ finish(struct rpc_run *run)
 		rpc_save_mark(run);
 	rpc_summarize(run, withheld, refused, input_remains, rpc_how_to_continue(run));
 	rpc_finish_backup(run);
-	reader_was_signalled = run->out.error == EPIPE && run->signal != 0;	/* Our own signal then ends the run. */
+	/* Our own signal then ends the run. */
+	reader_was_signalled = run->out.error == EPIPE && run->interrupt.signal != 0;
 	if (run->out.error != 0 && !reader_was_signalled)
 		requests_stop(&run->requests, rpc_output_failed(run));
 	requests_stop(&run->requests, rpc_batch_status(run));
@@ -420,7 +419,7 @@ lines_call(const struct rmq_config *config, const struct call *what, struct inpu
 	}
 	rejects_close(&run.rejects);
 	print_close(&run.out, &run.folder);
-	if (run.signal != 0)
-		loop_die(run.signal);
+	if (run.interrupt.signal != 0)
+		loop_die(run.interrupt.signal);
 	return status;
 }

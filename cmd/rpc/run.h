@@ -5,6 +5,7 @@
 
 #include "input/checkpoint.h"
 #include "input/rejects.h"
+#include "loop/interrupt.h"
 #include "loop/link.h"
 #include "output/output.h"
 #include "rpc/backoff.h"
@@ -28,7 +29,7 @@ struct rpc_run {
 	struct folder	 folder;
 	const struct request *next;	/* a failed request that waits to be reported and printed, or NULL */
 	char		 timeout[1536];	/* the error of an expired time limit, which is printed at the end */
-	int		 signal;	/* that ends the run, or 0 */
+	struct interrupt interrupt;
 	uint32_t	 reported;	/* a bit for each exit status whose error was printed */
 	struct rpc_backoff backoff;
 	uint64_t	 failed_publishes;	/* when the run was closed */

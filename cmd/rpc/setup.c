@@ -49,10 +49,10 @@ rpc_check_reply_queue(struct rpc_run *run)
 {
 	bool has_time = run->deadline < 0 || rmq_now() < run->deadline;
 
-	if (!has_time || run->signal != 0 || !reply_queue_give_up(&run->queue, run->mq))
+	if (!has_time || run->interrupt.signal != 0 || !reply_queue_give_up(&run->queue, run->mq))
 		return;
 	if (run->link.up)
-		run->signal = loop_goodbye(run->mq);
+		interrupt_note(&run->interrupt, loop_goodbye(run->mq));
 	rmq_free(run->mq);
 	open_session(run, NULL);
 }

@@ -42,7 +42,7 @@ send_all(struct flush *f)
 	f->items = calloc(f->shelf.count + 1, sizeof *f->items);
 	if (f->items == NULL)
 		tool_fail(EX_OSERR, "cannot read the messages: out of memory");
-	for (i = 0; i < f->shelf.count && !f->over && f->sig == 0; i++)
+	for (i = 0; i < f->shelf.count && !f->over && f->interrupt.signal == 0; i++)
 		if (f->items[i].fate == WAITS && item_load(f, i))
 			send_place(f, i);
 	for (i = 0; i < f->shelf.count; i++) {
@@ -90,8 +90,8 @@ conclude(struct flush *f)
 		    "a queue is full, or its node is down", f->nacked, plural(f->nacked));
 	if (connect_verbose)
 		tool_warn("delivered=%zu set-aside=%zu", f->delivered, f->aside);
-	if (f->sig != 0 && f->status != EX_TEMPFAIL && store_waits(f->dir))
-		loop_die(f->sig);
+	if (f->interrupt.signal != 0 && f->status != EX_TEMPFAIL && store_waits(f->dir))
+		loop_die(f->interrupt.signal);
 	return f->status == EX_OK && f->aside > 0 ? EX_FEWER : f->status;
 }
 
@@ -126,7 +126,8 @@ spool_flush(const char *dir, const char *id)
 	do {
 		before = f.delivered + f.aside;
 		send_all(&f);
-	} while (f.delivered + f.aside > before && f.left == 0 && !f.over && f.sig == 0 && store_waits(dir));
+	} while (f.delivered + f.aside > before && f.left == 0 && !f.over && f.interrupt.signal == 0 &&
+	    store_waits(dir));
 	rmq_envelope_free(f.envelope);
 	rmq_buffer_free(&f.text);
 	return conclude(&f);

@@ -6,6 +6,7 @@
 #ifndef FLUSH_H
 #define FLUSH_H
 
+#include "loop/interrupt.h"
 #include "spool/shelf.h"
 #include "spool/store/entry.h"
 
@@ -32,7 +33,7 @@ struct flush {
 	size_t		 delivered, aside;
 	size_t		 nacked, left;	/* stay where they are; left: all of these */
 	int		 status;	/* of the first failure */
-	int		 sig;
+	struct interrupt interrupt;
 	bool		 over;		/* what waits now waits for the next flush */
 };
 

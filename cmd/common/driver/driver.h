@@ -47,6 +47,7 @@ struct driver {
 
 	enum driver_stage stage;
 	struct interrupt interrupt;
+	int64_t		 signal_at;
 	bool		 drained;	/* the run has stopped at the end of its queues */
 	bool		 timed_out;	/* it has stopped at the sink's time limit */
 	int64_t		 cancel_at;	/* when a postponed cancel of the consumers is due; -1: none is */

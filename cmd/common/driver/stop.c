@@ -65,11 +65,11 @@ is_hurried(const struct driver *d)
 static void
 await_arrivals(struct driver *d)
 {
-	int64_t after_activity = link_active_at(d->mq, d->interrupt.at) + LINK_GRACE;
+	int64_t after_activity = link_active_at(d->mq, d->signal_at) + LINK_GRACE;
 
 	link_check_stop(&d->link, d->mq);
 	if (d->interrupt.signal != 0)
-		d->give_up_at = MAX(d->give_up_at, MIN(after_activity, d->interrupt.at + ARRIVAL_MS));
+		d->give_up_at = MAX(d->give_up_at, MIN(after_activity, d->signal_at + ARRIVAL_MS));
 }
 
 /* Postpones the end while deliveries are in flight that a quorum queue could drop, or while copies are tested. */
@@ -110,8 +110,9 @@ driver_check_signals(struct driver *d)
 	int sig;
 
 	while ((sig = loop_signal()) != 0)
-		if (sig != SIGCHLD && interrupt_note(&d->interrupt, sig, rmq_now())) {
-			d->give_up_at = d->interrupt.at + LINK_GRACE;
+		if (sig != SIGCHLD && interrupt_note(&d->interrupt, sig)) {
+			d->signal_at = rmq_now();
+			d->give_up_at = d->signal_at + LINK_GRACE;
 			driver_stop(d);
 		}
 }

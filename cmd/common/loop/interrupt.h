@@ -8,24 +8,21 @@
 #ifndef LOOP_INTERRUPT_H
 #define LOOP_INTERRUPT_H
 
-#include <stdint.h>
-
 /* All zero until a signal has come. */
 struct interrupt {
 	int		 signal;	/* the first one */
-	int64_t		 at;		/* when that came */
 	unsigned	 repeats;
 };
 
 /* Returns true for the first signal. */
 static inline bool
-interrupt_note(struct interrupt *i, int sig, int64_t now)
+interrupt_note(struct interrupt *i, int sig)
 {
 	if (i->signal != 0) {
 		i->repeats++;
 		return false;
 	}
-	*i = (struct interrupt){ .signal = sig, .at = now };
+	i->signal = sig;
 	return true;
 }
 

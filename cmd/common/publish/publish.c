@@ -63,7 +63,7 @@ run(struct sender *s)
 			loop_read_signals();
 		while ((sig = loop_signal()) != 0)
 			watch_signal(s, sig);
-		if (input.revents != 0 && (s->shutdown.signal == 0 || s->follow != NULL))
+		if (input.revents != 0 && (s->shutdown.interrupt.signal == 0 || s->follow != NULL))
 			feed_readable(s);
 		tell_progress(s);
 		if (observe(s))

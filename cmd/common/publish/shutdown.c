@@ -44,12 +44,11 @@ shutdown_may_spool(const struct send_shutdown *s, int sig, int64_t now)
 bool
 shutdown_note_signal(struct send_shutdown *s, int sig, int64_t now)
 {
-	if (s->signal != 0) {
+	if (!interrupt_note(&s->interrupt, sig)) {
 		shutdown_enter(s, SEND_ABANDONED);
 		return false;
 	}
 	shutdown_enter(s, s->plan->flushes ? SEND_FLUSHING : SEND_DRAINING);
-	s->signal = sig;
 	s->spools_at_signal = shutdown_may_spool(s, sig, now);
 	s->grace_until = now + LINK_GRACE;
 	s->flush_until = s->plan->follow ? now + FOLLOWER_FLUSH_MS : -1;
@@ -62,7 +61,7 @@ update_stage(struct send_shutdown *s, const struct send_state *state)
 	if (state->undeliverable && !s->plan->skip)
 		shutdown_enter(s, SEND_DRAINING);
 	/* After a signal, an outage is waited out only for messages that are in doubt. */
-	if (s->signal != 0 && !state->up && state->in_doubt == 0)
+	if (s->interrupt.signal != 0 && !state->up && state->in_doubt == 0)
 		shutdown_enter(s, SEND_ABANDONED);
 }
 

@@ -3,6 +3,7 @@
 #ifndef PUBLISH_SHUTDOWN_H
 #define PUBLISH_SHUTDOWN_H
 
+#include "loop/interrupt.h"
 #include "publish/plan.h"
 
 /* Other files only read this.  Times are values of rmq_now(), or -1 for none. */
@@ -14,8 +15,8 @@ struct send_shutdown {
 		SEND_DRAINING,	/* no more records are taken, but outstanding confirms are awaited */
 		SEND_ABANDONED	/* nothing more is awaited */
 	}		 stage;
-	int		 signal;		/* the first one, or 0 */
-	bool		 spools_at_signal;	/* at that signal, the message was whole and could be spooled */
+	struct interrupt interrupt;
+	bool		 spools_at_signal;	/* at the first signal, the message was whole and could be spooled */
 	int64_t		 input_trusted_at;	/* from this time on, a signal has not truncated the input */
 	int64_t		 deadline, grace_until;
 	int64_t		 flush_until;		/* when a stopped follower holds back what is still unsent */

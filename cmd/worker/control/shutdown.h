@@ -8,6 +8,7 @@
 #ifndef SHUTDOWN_H
 #define SHUTDOWN_H
 
+#include "loop/interrupt.h"
 #include "worker/control/counters.h"
 #include "worker/control/finish.h"
 
@@ -39,8 +40,10 @@ struct shutdown {
 	enum shutdown_stage stage;
 	int64_t		 deadline;	/* when the current stage is cut short; unset in STAGE_RUNNING */
 	unsigned	 reasons;	/* a bit for each shutdown_reason that was requested */
-	int		 status, signal;
-	unsigned	 signals, signals_obeyed;	/* repeated signals, and how many of them have ended a stage */
+	int		 status;
+	struct interrupt interrupt;
+	int		 signal;	/* the first one, unless `fleet drain' came before it */
+	unsigned	 repeats_obeyed;	/* repeated signals that have ended a stage */
 };
 
 struct shutdown_facts {

@@ -51,7 +51,7 @@ each_state_has_its_stage(void **state)
 		shutdown_observe(&s, &r->state, 0);
 		if (s.stage != r->after || shutdown_is_over(&s, &r->state) != r->over)
 			fail_msg("row %td", r - rows);
-		assert_int_equal(s.signal, r->signals > 0 ? SIGTERM : 0);
+		assert_int_equal(s.interrupt.signal, r->signals > 0 ? SIGTERM : 0);
 	}
 }
 

@@ -7,7 +7,7 @@
 
 static const struct send_plan plain = { 0 }, skip = { .skip = true }, spool = { .spool = "dir" };
 
-#define TERM		.signal = SIGTERM
+#define TERM		.interrupt = { SIGTERM }
 #define UNSENT		.totals = { .unsent = 1, .attempted = 1 }, .read_all = true
 #define IN_DOUBT	.totals = { .in_doubt = 1, .attempted = 1 }, .read_all = true
 #define FAILED(bad, returns, nacks) .skipped_status = 65, .totals = { .refused = (bad), .unroutable = (returns), \
