@@ -47,6 +47,8 @@ static const struct row {
 	{ "L", STAGE_DRAINING, 69, 0, { .unreachable = true } },
 	{ "T", STAGE_DRAINING, 0, 0, { .unreachable = true } },
 	{ "F", STAGE_DRAINING, 75, 0, { .not_copied = true } },
+	{ "I", STAGE_DRAINING, 75, 0, { .not_copied = true } },
+	{ "E", STAGE_DRAINING, 70, 0, { .not_copied = true } },
 	{ "F", STAGE_DRAINING, 75, 0, { .recounted = true } },
 	{ "T", STAGE_DRAINING, 1, 0, .counters = { .max_taken = 2, .succeeded = 1 } },
 	{ "F", STAGE_DRAINING, 1, 0, { .until = FINISH_WHEN_EMPTY }, { .failed = 1 } },
