@@ -23,6 +23,8 @@ order_key_set(const struct opt *o, char *arg)
 	selector_free(&selector);
 	if (header != NULL)
 		selector_init_nested(&selector, header);
+	else if (selector_is_regex(arg))
+		wrong = selector_parse_last(&selector, arg);
 	else
 		wrong = explicit_parse(&selector, arg, strlen(arg));
 	return wrong != NULL ? wrong : opt_string(o, arg);
@@ -57,7 +59,7 @@ order_key_of(const struct rmq_properties *p, const struct rmq_delivery *d)
 		    field_text(&(struct field){ .header = header }, p, d) };
 	if (value.text.data != NULL)
 		return explicit_is_null(value) ? NULL : match_allocated(strndup(value.text.data, value.text.len));
-	if (value.kind != SELECTED_STRING)
+	if (value.kind != SELECTED_STRING && selector.kind != SELECTOR_REGEX)
 		warn_of_mistake(value.kind != SELECTED_NOTHING, p, d);
 	return NULL;
 }

@@ -20,7 +20,7 @@ const struct opt opt_turns[] = {
 	{ 0, "batch", "N[,SECS]", set_batch, &turns_options.batch,
 	    "give each command up to N messages, and wait up to SECS (default: 1) for a full batch" },
 	{ 0, "order-by", "FIELD", order_key_set, &turns_options.order_by,
-	    "run jobs with the same FIELD one at a time, in order: routing-key, header:NAME, a property or a .path" },
+	    "run jobs with the same FIELD one at a time, in order: a property, header:NAME, a .path or regex:PATTERN" },
 	{ 0, "rate", "N[/s]", rate_set, &turns_options.rate,
 	    "maximum number of attempts per second, including retries" },
 	{ 0 }

@@ -40,6 +40,57 @@ arrived() { # FILE KEY...
 	arrived input "$q"
 }
 
+@test "a template joins fields, whose values stay text, and a line that lacks one gets the fallback key" {
+	printf '%s\n' '{"svc":"api","l":{"}":"error"}}' '{"svc":"{.l}.#","l":{"}":5}}' '{"svc":"api"}' plain >input
+	emit_log_topic -e "$q" --routing-key-from 'app.{.svc}.{ .l."}" }.log' -f input other
+	arrived input app.api.error.log 'app.{.l}.#.5.log' other other
+	echo '{"{k}":"a","log.level":"b"}' >input
+	send -e "$q" --routing-key-from '."{k}"' -f input
+	arrived input a
+	run -65 send -e "$q" --routing-key-from 'app.{.log.level}' -f input
+	[[ ${lines[0]} == *'for that member, use the path ."log.level"' ]]
+	send -e "$q" --routing-key-from 'app.{."log.level"}' -f input
+	arrived input app.b
+}
+
+@test "regex: takes the first group of the first match, or without a group the match" {
+	printf '%s\n' '10:00 WARN retry after ERROR' $'\xff ERROR x' 'INFORMATION' '' >input
+	emit_log_topic -e "$q" --routing-key-from 'regex:\b(INFO|WARN|ERROR)\b (.)' -f input other
+	arrived input WARN ERROR other other
+	send -e "$q" -r other --routing-key-from 'regex:[A-Z]{4,5}' -f input
+	arrived input WARN ERROR INFOR other
+	send -e "$q" -r other --routing-key-from 'regex:(WARN)|(ERROR)' -f input
+	arrived input WARN other other other
+	run -65 send -e "$q" --routing-key-from 'regex:(WARN)' -f input
+	[[ ${lines[0]} == *'line 2 of input: it has no match for regex:(WARN), and no routing key was given' ]]
+}
+
+@test "a line on which PCRE2 gives up gets the fallback key, with one warning" {
+	printf '%s\n' aaaaaaaaaaaab ab aaaaaaaaaaaab >input
+	run -0 send -e "$q" -r other --routing-key-from 'regex:(*NO_JIT)(*LIMIT_MATCH=100)^(?|(a+)+$|(a)b)' -f input
+	[[ $output == *"' is absent from any body that cannot be searched; the first is too complex for the pattern" ]]
+	[ "${#lines[@]}" -eq 1 ]
+	arrived input other a other
+}
+
+@test "move takes a template and regex:, and --count-by takes regex: as its last field" {
+	printf '%s\n' '{"l":"WARN"}' plain | send -q "$q.from" -l -H svc=api
+	echo '{"l":"INFO"}' | gzip | send -q "$q.from" -H svc=db -
+	run -0 receive -q "$q.from" --peek --count-by 'svc, regex:"([A-Z]{2,4})"'
+	[ "$(sort <<<"$output" | xargs)" = '1 api (none) 1 api WARN 1 db INFO' ]
+	run -65 move -e "$q" --routing-key-from '{svc}.{.l}' "$q.from"
+	move -e "$q" --routing-key-from 'regex:^(p.)' "$q.from"
+	[ "$(receive -q "$q" --until-empty -F '%r ')" = 'api.WARN db.INFO pl ' ]
+}
+
+@test "a filter refuses regex:, and names the condition that does its work" {
+	printf '%s\n' WARN INFO | send -q "$q" -l -H regex=a
+	run -64 move --discard --filter '!regex:WA.N' "$q"
+	[[ $output == *'regex: is no field of a filter; write body matches PATTERN'* ]]
+	move --discard --filter '!body matches WA.N' --filter regex=a "$q"
+	[ "$(receive -q "$q" --until-empty)" = WARN ]
+}
+
 @test "a member that is named like the whole path gets one warning, whose suggestion works" {
 	printf '%s\n' '{"log.level":"warn"}' '{"log.level":"error"}' >input
 	for words in 'send -r info' 'emit_log_topic info'; do
@@ -128,7 +179,15 @@ arrived() { # FILE KEY...
 		send|-e x -b word|--body is the whole message
 		send|-e x --routing-key-from level|not a JSON path such as .level
 		send|-e x --routing-key-from body|not a JSON path such as .level
-		send|-e x --routing-key-from .a[|not a JSON path such as .level
+		send|-e x --routing-key-from .a[|not a path like .items[0].id
+		send|-e x --routing-key-from app.{level}|not a JSON path such as .level, a template such as app.{.level}, or regex:PATTERN
+		send|-e x --routing-key-from app.{.level|each field needs one pair of braces, as in app.{.level}
+		send|-e x --routing-key-from app.{{.level}}|each field needs one pair of braces
+		send|-e x --routing-key-from app.level}|each field needs one pair of braces
+		send|-e x --routing-key-from app.%{.level}|leave out the % or $ before a field's brace
+		send|-e x --routing-key-from app.{regex:(a)}|regex: takes the whole argument, so it cannot be in a template
+		send|-e x --routing-key-from regex:|the regular expression is empty
+		send|-e x --routing-key-from regex:(a|not a valid regular expression
 		emit_log||--routing-key-from needs a direct or topic exchange
 		emit_log_headers|a=b|--routing-key-from needs a direct or topic exchange
 		emit_log_topic|-p error|--routing-key-from cannot be combined with --severity or --prio-prefix

@@ -51,6 +51,14 @@ end_worker() {
 	[ "$(depth "$queue")" -eq 0 ]
 }
 
+@test "by a regular expression on the body" {
+	printf '%s\n' a1 a2 b1 | send -q "$queue" -l
+	spawn w worker -q "$queue" -P 5 --order-by 'regex:^([a-z])' sh -c 'b=$(cat); echo "+$b" >>log
+		until grep -q b1 log; do sleep 0.05; done; echo "-$b" >>log'
+	await 30 eval '[ "$(count -)" -eq 3 ]'
+	[ "$(of a)" = "+a1 -a1 +a2 -a2" ]
+}
+
 @test "by routing key; without the header nobody waits" {
 	put_by_customer a1 b1
 	spawn w worker -q "$queue" -P 5 --order-by routing-key sh -c 'cat >>log; until [ -e go ]; do sleep 0.05; done'

@@ -10,7 +10,11 @@
 #include "match/mistakes.h"
 #include "match/selector.h"
 #include "message/pairs.h"
+#include "tool/hint.h"
+#include "tool/regexp.h"
 #include "tool/tool.h"
+
+#define REGEX_PREFIX "regex:"
 
 enum { SAMPLE_INTERVAL = 64 };
 
@@ -63,6 +67,27 @@ selector_parse(struct selector *s, const char *text, size_t len, bool fields_onl
 	return NULL;
 }
 
+bool
+selector_is_regex(const char *text)
+{
+	return strncmp(text + strspn(text, " "), REGEX_PREFIX, strlen(REGEX_PREFIX)) == 0;
+}
+
+const char *
+selector_parse_last(struct selector *s, const char *text)
+{
+	const char *pattern, *wrong = NULL;
+
+	if (!selector_is_regex(text))
+		return selector_parse(s, text, strlen(text), false);
+	*s = (struct selector){ .kind = SELECTOR_REGEX, .name = match_allocated(strdup(text + strspn(text, " "))),
+	    .literal = true };
+	if (*(pattern = s->name + strlen(REGEX_PREFIX)) == '\0')
+		return "the regular expression is empty";
+	s->regexp = regexp_compile(pattern, &wrong);
+	return wrong;
+}
+
 void
 selector_init_nested(struct selector *s, const char *name)
 {
@@ -73,6 +98,7 @@ void
 selector_free(struct selector *s)
 {
 	free(s->name);
+	regexp_free(s->regexp);
 	path_free(&s->path);
 	rmq_buffer_free(&s->nearest.name);
 	rmq_buffer_free(&s->meant.name);
@@ -92,10 +118,11 @@ selector_set_list(const struct opt *o, char *arg)
 	while (list->count > 0)
 		selector_free(&list->items[--list->count]);
 	for (;; arg += len + 1) {
-		len = selector_span(arg, ",");
+		len = selector_is_regex(arg) ? strlen(arg) : selector_span(arg, ",");
 		list->items = match_allocated(reallocarray(list->items, list->count + 1, sizeof *list->items));
-		wrong = selector_parse(&list->items[list->count++], arg, len, false);
-		if (wrong != NULL || arg[len] == '\0')
+		if (arg[len] == '\0')
+			return selector_parse_last(&list->items[list->count++], arg);
+		if ((wrong = selector_parse(&list->items[list->count++], arg, len, false)) != NULL)
 			return wrong;
 	}
 }
@@ -167,6 +194,24 @@ get_from_body(struct selector *s, const struct rmq_properties *p, struct rmq_byt
 		s->unreadable = "nested too deeply";
 	s->not_utf8 = !rmq_utf8(text);
 	return (struct selector_value){ SELECTED_NOT_JSON };
+}
+
+static struct selector_value
+search_body(struct selector *s, const struct rmq_properties *p, struct rmq_bytes text, struct content *content)
+{
+	struct rmq_bytes group;
+
+	if (content != NULL) {
+		text = content_read(content, p, text);
+		s->unreadable = content->problem;
+	}
+	if (s->unreadable == NULL && regexp_extract(s->regexp, text, &group) == REGEXP_GAVE_UP)
+		s->unreadable = "too complex for the pattern";
+	if (s->unreadable == NULL)
+		return (struct selector_value){ group.data != NULL ? SELECTED_STRING : SELECTED_NOTHING, group };
+	WARN_ONCE("warning: '%s' is absent from any body that cannot be searched; the first is %s", s->name,
+	    s->unreadable);
+	return (struct selector_value){ SELECTED_NOTHING };
 }
 
 const char *
@@ -258,7 +303,7 @@ warn_of_hidden_header(struct selector *s, const struct rmq_table *headers)
 static void
 note_miss(struct selector *s, const struct rmq_properties *p, const struct rmq_delivery *d)
 {
-	if (s->misses < SAMPLE_INTERVAL || s->misses % SAMPLE_INTERVAL == 0)
+	if (s->kind != SELECTOR_REGEX && (s->misses < SAMPLE_INTERVAL || s->misses % SAMPLE_INTERVAL == 0))
 		similar_suggest(&s->nearest, s->kind == SELECTOR_FIELD ? s->field.header : s->name, p, d);
 	s->misses++;
 }
@@ -280,6 +325,8 @@ selector_read(struct selector *s, const struct rmq_properties *p, const struct r
 	warn_of_hidden_header(s, p->headers);
 	if (s->kind == SELECTOR_BODY)
 		value = (struct selector_value){ SELECTED_STRING, d->body.len > 0 ? d->body : rmq_bytes("") };
+	else if (s->kind == SELECTOR_REGEX)
+		value = search_body(s, p, d->body, content);
 	else
 		value = s->kind == SELECTOR_PATH ? get_from_body(s, p, d->body, content) : get_field(s, p, d);
 	s->found = s->found || value.text.data != NULL;

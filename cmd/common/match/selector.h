@@ -8,6 +8,7 @@
  *	x-death[0].count	a path into a header, unless the message has a header of this whole name
  *	header:NAME		a header, even if NAME would mean something else
  *	header:"NAME"		a header with any name, as a JSON string; "header:" may be left out
+ *	regex:PATTERN		the first group of the first match in the body's content, or without groups the match
  */
 #ifndef MATCH_SELECTOR_H
 #define MATCH_SELECTOR_H
@@ -21,10 +22,11 @@
 #include "tool/opt.h"
 
 struct selector {
-	enum { SELECTOR_FIELD, SELECTOR_BODY, SELECTOR_PATH } kind;
+	enum { SELECTOR_FIELD, SELECTOR_BODY, SELECTOR_PATH, SELECTOR_REGEX } kind;
 	char		*name;		/* the field's name as the user wrote it */
 	struct field	 field;
 	struct path	 path;		/* the path into the body, or into the header that "root" names */
+	struct regexp	*regexp;
 	struct rmq_buffer root;		/* for a name like x-death[0].count: its header, x-death, in the last message */
 	struct rmq_buffer header;	/* storage for a quoted header name, decoded */
 	struct rmq_buffer json, text;	/* storage for the last value */
@@ -70,6 +72,9 @@ size_t	selector_span(const char *text, const char *delimiters);
  * fields_only, every name is that of a property or header.
  */
 const char *selector_parse(struct selector *selector, const char *text, size_t len, bool fields_only);
+/* The same for a field that takes the rest of its argument, and so can also be regex:PATTERN. */
+const char *selector_parse_last(struct selector *selector, const char *text);
+bool	selector_is_regex(const char *text);
 void	selector_init_nested(struct selector *selector, const char *name);	/* only for selector_get_nested() */
 void	selector_free(struct selector *selector);
 /* Option handler: replaces a struct selector_list with the argument's FIELD[,FIELD...]. */

@@ -8,7 +8,7 @@
 #include "input/options.h"
 #include "input/source.h"
 #include "match/jsonscan.h"
-#include "match/selector.h"
+#include "match/template.h"
 #include "publish/due.h"
 #include "publish/key.h"
 #include "tool/cmdline.h"
@@ -20,7 +20,7 @@
 
 static const char	*fallback_key;
 static sender_prepare	*next_prepare;
-static struct selector	 field;		/* --routing-key-from */
+static struct template	 template;	/* --routing-key-from */
 static bool		 warned_of_dots;
 
 /* A byte order mark is removed from every record, not only the first, because files get concatenated. */
@@ -58,12 +58,13 @@ split(struct rmq_message *m, struct rmq_error *why)
 
 /* Logs in the Elastic Common Schema have members such as "log.level", which the path .log.level does not reach. */
 static void
-warn_of_dotted_member(struct rmq_bytes line)
+warn_of_dotted_member(const struct selector *field, struct rmq_bytes line)
 {
-	struct rmq_bytes name = rmq_bytes(field.name + 1);
+	struct rmq_bytes name = rmq_bytes(field->name + 1);
 	char path[512];
+	bool is_whole;
 
-	if (warned_of_dots || field.literal || field.path.count < 2)
+	if (warned_of_dots || field->literal || field->path.count < 2)
 		return;
 	/* Most lines lack even the text of the name, and need not be parsed again. */
 	if (line.len < name.len || memmem(line.data, line.len, name.data, name.len) == NULL)
@@ -72,23 +73,39 @@ warn_of_dotted_member(struct rmq_bytes line)
 		return;
 	warned_of_dots = true;
 	snprintf(path, sizeof path, ".\"%.*s\"", RMQ_TEXT(name));
-	tool_warn("warning: a line has no key at %s, but has a member named '%.*s'; for that member, use "
-	    "--routing-key-from %s", field.name, RMQ_TEXT(name), cmdline_word(path));
+	is_whole = strchr(template.name, '{') == NULL;
+	tool_warn("warning: a line has no key at %s, but has a member named '%.*s'; for that member, use %s%s",
+	    field->name, RMQ_TEXT(name), is_whole ? "--routing-key-from " : "the path ",
+	    is_whole ? cmdline_word(path) : path);
 }
 
 static bool
-read_field(struct rmq_message *m, struct rmq_error *why)
+read_fields(struct rmq_message *m, struct rmq_error *why)
 {
-	struct selector_value value = selector_get(&field, NULL, &(struct rmq_delivery){ .body = m->body });
+	struct template_result key = template_fill(&template, NULL, &(struct rmq_delivery){ .body = m->body });
 
-	if (value.kind == SELECTED_STRING || (value.kind == SELECTED_SCALAR && !jsonscan_is_null(value.json)))
-		return use_key(m, value.text, why);
-	warn_of_dotted_member(m->body);
+	if (key.lacking == NULL)
+		return use_key(m, key.text, why);
+	warn_of_dotted_member(key.lacking, m->body);
 	if (fallback_key != NULL)
 		return use_key(m, rmq_bytes(fallback_key), why);
-	if (value.kind == SELECTED_NOT_JSON)
-		return rmq_fail(why, RMQ_BAD_RECORD, 0, "it is not JSON%s" NO_FALLBACK, selector_explain(&field));
-	return rmq_fail(why, RMQ_BAD_RECORD, 0, "it has no string, number or boolean at %s" NO_FALLBACK, field.name);
+	if (key.not_json)
+		return rmq_fail(why, RMQ_BAD_RECORD, 0, "it is not JSON%s" NO_FALLBACK, selector_explain(key.lacking));
+	return rmq_fail(why, RMQ_BAD_RECORD, 0, "it has no %s %s" NO_FALLBACK,
+	    key.lacking->kind == SELECTOR_REGEX ? "match for" : "string, number or boolean at", key.lacking->name);
+}
+
+/* A line has only a body, so a property or header is a mistake. */
+static void
+parse_template(const char *text)
+{
+	const char *wrong = template_parse(&template, text);
+
+	for (size_t i = 0; wrong == NULL && i < template.count; i++)
+		if (template.parts[i].field.kind != SELECTOR_PATH && template.parts[i].field.kind != SELECTOR_REGEX)
+			wrong = "not a JSON path such as .level, a template such as app.{.level}, or regex:PATTERN";
+	if (wrong != NULL)
+		tool_usage("--routing-key-from '%s': %s", text, wrong);
 }
 
 /* --multiline conflicts because a part of a message that its time limit splits off would have no key. */
@@ -111,15 +128,14 @@ key_start(struct target *target, const char *default_key)
 	if (conflict != NULL)
 		tool_usage("%s cannot be combined with %s", input_options.key_option, conflict);
 	if (path != NULL) {
-		if (selector_parse(&field, path, strlen(path), false) != NULL || field.kind != SELECTOR_PATH)
-			tool_usage("--routing-key-from '%s': not a JSON path such as .level", path);
+		parse_template(path);
 	} else if (input_options.crlf ? rmq_bytes_equal(delimiter, rmq_bytes("\r\n")) :
 	    memchr(delimiter.data, input_options.delimiter, delimiter.len) != NULL) {
 		tool_usage("--key-delimiter must differ from the delimiter between messages");
 	}
 	fallback_key = default_key;
 	next_prepare = target->prepare;
-	target->prepare = path != NULL ? read_field : split;
+	target->prepare = path != NULL ? read_fields : split;
 	target->routing_key = NULL;
 }
 
@@ -176,7 +192,8 @@ key_skips(struct rmq_bytes record)
 void
 key_end(void)
 {
-	if ((tool_has_terminal() || field.nearest.name.len > 0) && !warned_of_dots)
-		selector_report(&field);
-	selector_free(&field);
+	for (size_t i = 0; i < template.count && !warned_of_dots; i++)
+		if (tool_has_terminal() || template.parts[i].field.nearest.name.len > 0)
+			selector_report(&template.parts[i].field);
+	template_free(&template);
 }

@@ -15,7 +15,7 @@ void	key_start(struct target *target, const char *default_key);
 void	key_check(const struct input *in, struct rmq_bytes key);
 /* Whether to skip the record because it is an empty line, and there is no default routing key. */
 bool	key_skips(struct rmq_bytes record);
-/* Frees the path of --routing-key-from.  Warns on a terminal if no record had that field, as after a typing error. */
+/* Frees the fields of --routing-key-from.  Warns on a terminal of one that no record had, as after a typing error. */
 void	key_end(void);
 
 #endif

@@ -61,25 +61,49 @@ regexp_compile(const char *pattern, const char **wrong)
 	return NULL;
 }
 
+static struct rmq_bytes
+first_group(const pcre2_code *code, pcre2_match_data *match, const char *text)
+{
+	const PCRE2_SIZE *range = pcre2_get_ovector_pointer(match);
+	uint32_t groups = 0;
+
+	pcre2_pattern_info(code, PCRE2_INFO_CAPTURECOUNT, &groups);
+	if (groups > 0)
+		range += 2;
+	if (range[0] == PCRE2_UNSET)
+		return (struct rmq_bytes){ 0 };
+	return (struct rmq_bytes){ range[1] - range[0], text + range[0] };
+}
+
 enum regexp_result
-regexp_search(const struct regexp *r, struct rmq_bytes text)
+regexp_extract(const struct regexp *r, struct rmq_bytes text, struct rmq_bytes *group)
 {
 	static pcre2_match_context *limits;
 	static pcre2_match_data *match;
 	const pcre2_code *code = r->for_utf8 != NULL && rmq_utf8(text) ? r->for_utf8 : r->for_bytes;
 	int result;
 
+	*group = (struct rmq_bytes){ 0 };
 	if (code == NULL)
 		return REGEXP_GAVE_UP;
 	if (match == NULL) {
 		limits = pcre2_match_context_create(NULL);
-		match = pcre2_match_data_create(1, NULL);
+		match = pcre2_match_data_create(2, NULL);
 		require_memory(limits != NULL && match != NULL);
 		pcre2_set_heap_limit(limits, MAX_STACK_BYTES / 1024);
 		pcre2_jit_stack_assign(limits, NULL, pcre2_jit_stack_create(FIRST_STACK_BYTES, MAX_STACK_BYTES, NULL));
 	}
-	result = pcre2_match(code, text.len > 0 ? text.data : "", text.len, 0, PCRE2_NO_UTF_CHECK, match, limits);
+	if (text.len == 0)
+		text = rmq_bytes("");
+	if ((result = pcre2_match(code, text.data, text.len, 0, PCRE2_NO_UTF_CHECK, match, limits)) >= 0)
+		*group = first_group(code, match, text.data);
 	return result >= 0 ? REGEXP_MATCH : result == PCRE2_ERROR_NOMATCH ? REGEXP_NO_MATCH : REGEXP_GAVE_UP;
+}
+
+enum regexp_result
+regexp_search(const struct regexp *r, struct rmq_bytes text)
+{
+	return regexp_extract(r, text, &(struct rmq_bytes){ 0 });
 }
 
 void

@@ -15,6 +15,8 @@ enum regexp_result { REGEXP_NO_MATCH, REGEXP_MATCH, REGEXP_GAVE_UP };
 /* Returns NULL if the expression is invalid, and sets *wrong to the reason, in static memory. */
 struct regexp *regexp_compile(const char *pattern, const char **wrong);
 enum regexp_result regexp_search(const struct regexp *regexp, struct rmq_bytes text);
+/* Also gives the first group, or without groups the whole match.  Its data is NULL unless it has matched. */
+enum regexp_result regexp_extract(const struct regexp *regexp, struct rmq_bytes text, struct rmq_bytes *group);
 void	regexp_free(struct regexp *regexp);	/* accepts NULL */
 
 #endif
