@@ -5,6 +5,7 @@
  * Silence proves nothing, since the connection may be stalled.  So the broker is asked for the queue's depth until the
  * queue is empty or its backlog has been received.  A reply can overtake deliveries that have left the queue, but not
  * those that left before the previous reply; therefore each depth is trusted only once the next reply has arrived.
+ * That does not hold for a quorum queue whose replica on our node lags; see lib/consumer/shortfall.h.
  */
 #ifndef EXPECT_DRAIN_H
 #define EXPECT_DRAIN_H
