@@ -38,9 +38,9 @@ undo() { eval "rmq send${lines[-1]#*: rmq send}"; }
 	run -0 move --discard --filter body=4 "$q"
 	[ "$output" = "move: discarded 0 messages of queue '$q'" ]
 	run -0 move --discard --dry-run -c 1 "$q"
-	[ "$output" = '1 bytes to a backup' ]
+	[[ $output == '1 bytes to a backup (id '*')' ]]
 	run -0 move --discard=/dev/null --dry-run -c 1 "$q"
-	[ "$output" = '1 bytes to nowhere' ]
+	[[ $output == '1 bytes to nowhere (id '*')' ]]
 	for file in kept /dev/null; do
 		run -0 move --discard=$file -c 1 "$q"
 		[ "$output" = "move: discarded 1 message of queue '$q'" ]

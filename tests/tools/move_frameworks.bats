@@ -72,7 +72,7 @@ drain() { receive -q "$1" --until-empty "${@:2}"; }
 	queue bind "$q.b" amq.direct 17
 	send -q "$q" '{"shard":17}'
 	run -0 move --dry-run -e amq.direct --routing-key-from .shard "$q"
-	[ "$output" = "12 bytes to exchange 'amq.direct' with key '17'" ]
+	[[ $output == "12 bytes to exchange 'amq.direct' with key '17' (id "*')' ]]
 	move -e amq.direct --routing-key-from .shard "$q"
 	[ "$(drain "$q.b")" = '{"shard":17}' ]
 	send -q "$q" -H to=amq.direct x

@@ -127,7 +127,7 @@ with pika.BlockingConnection(pika.URLParameters(os.environ["AMQP_URL"])) as conn
 	reject_one "$q"
 	await_depth 30 1 "$t"
 	run -0 move --dry-run --to-origin "$t"
-	[ "$output" = "1 bytes to queue '$q'" ]
+	[[ $output == "1 bytes to queue '$q' (id "*')' ]]
 }
 
 @test "a worker's retry queue is not the origin of a message that expired later" {
@@ -136,9 +136,9 @@ with pika.BlockingConnection(pika.URLParameters(os.environ["AMQP_URL"])) as conn
 	send -q "$q.retry.5s" -H x-origin-queue="$q" -H x-origin-exchange=shop -H x-origin-routing-key=new x
 	await_depth 30 1 "$t"
 	run -0 move --dry-run --to-origin "$t"
-	[ "$output" = "1 bytes to queue '$q'" ]
+	[[ $output == "1 bytes to queue '$q' (id "*')' ]]
 	run -0 move --dry-run --to-origin=exchange "$t"
-	[ "$output" = "1 bytes to exchange 'shop' with key 'new'" ]
+	[[ $output == "1 bytes to exchange 'shop' with key 'new' (id "*')' ]]
 }
 
 @test "a stream is refused, whether empty or not" {

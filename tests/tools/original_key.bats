@@ -119,7 +119,7 @@ has_key() { # QUEUE KEY
 	run -67 move --to-origin "$dlq"
 	[ "$(depth "$q")" = 1 ]
 	run -0 move --dry-run --to-origin "$dlq"
-	[ "$output" = "5 bytes to queue '$q.gone'" ]
+	[[ $output == "5 bytes to queue '$q.gone' (id "*')' ]]
 	run -1 peer exchange "$q.gone.rmq-return" fanout '{"passive": true}'
 }
 

@@ -63,7 +63,7 @@ teardown() { end_spawned; }
 	send -q ill --delay 1 x
 	await_depth 60 1 buried
 	run -0 move --dry-run --to-origin buried
-	[ "$output" = "1 bytes to queue 'ill'" ]
+	[[ $output == "1 bytes to queue 'ill' (id "*')' ]]
 	send -q well --delay 1 x
 	await_depth 60 1 well
 	run move --dry-run --to-origin well
