@@ -12,6 +12,7 @@ from checking import check
 from filters import filters
 from following import follow
 from forwarding import forward
+from judges import judges
 from measure import Case, calls, have, instructions, least, median, number, order, path, ratio, rounds, run, \
     say, table
 from moves import keys, move
@@ -340,4 +341,4 @@ def startup(bench):
 
 TABLES = [oneshot, far, short, steps, stream, follow, consume, pipe, append, messages, sizes, distances, programs,
           latency, worker, arguments, relayed, resident, rpc, ordered, move, keys, peek, scan, memory, startup, sandbox,
-          check, route, narrow, sizing, parameters, results, forward, filters]
+          check, route, narrow, sizing, parameters, results, forward, filters, judges]

@@ -18,9 +18,9 @@ bool	intake_add(struct mover *m, const struct rmq_delivery *d);
 /* Moves the deliveries that are due; after a stop, keeps the rest for requeueing. */
 void	intake_run(struct mover *m);
 bool	intake_is_empty(const struct mover *m);
-/* Sets the descriptor to poll for --judge or --transform, and returns the poll's deadline, or -1. */
-int64_t	intake_prepare(const struct mover *m, struct pollfd *fd);
-void	intake_cancel(struct mover *m);	/* kills a running command; all waiting deliveries will be requeued */
+/* Adds the descriptors of --judge and --transform, and returns the poll's deadline, or -1. */
+int64_t	intake_prepare(struct mover *m, struct sink_poll *poll);
+void	intake_cancel(struct mover *m);	/* kills running commands; all waiting deliveries will be requeued */
 void	intake_close(struct mover *m);
 
 #endif

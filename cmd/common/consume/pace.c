@@ -8,6 +8,7 @@
 
 enum {
 	USUAL = 64,
+	PER_JOB = 4,			/* a command runs, a result waits, and as many await their sync or ack */
 	STEP = 8,			/* the factor by which the prefetch grows */
 	SHRINK = 4,			/* its divisor after a consumer timeout */
 	NEAR = 512, PER_MS = 800,	/* the largest useful prefetch without a round trip, and for each ms of one */
@@ -24,9 +25,9 @@ span_ms(const struct pace_facts *f)
 }
 
 struct pace
-pace_new(uint64_t limit, bool fixed)
+pace_new(uint64_t limit, bool fixed, uint64_t jobs)
 {
-	uint64_t usual = fixed ? limit : MIN(limit, USUAL);
+	uint64_t usual = fixed ? limit : MIN(limit, MAX(USUAL, PER_JOB * jobs));
 
 	return (struct pace){ .n = usual, .usual = usual, .fixed = fixed };
 }

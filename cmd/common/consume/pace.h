@@ -38,7 +38,7 @@ struct pace_facts {
 	bool		 blocked, reader_is_slow;
 };
 
-struct pace pace_new(uint64_t limit, bool fixed);
+struct pace pace_new(uint64_t limit, bool fixed, uint64_t jobs);	/* jobs: commands that run at once */
 void	 pace_delivered(struct pace *p, size_t size);
 /* These two return the prefetch to ask for; 0: no change. */
 uint16_t pace_decide(struct pace *p, const struct pace_facts *f);

@@ -146,11 +146,13 @@ driver_wait(struct driver *d, int64_t deadline)
 {
 	struct rmq *sessions[4] = { session_is_over(d) ? NULL : d->mq };
 
-	d->poll = (struct sink_poll){ .fds = { { .fd = -1 }, { .fd = -1 } } };
+	d->poll.fds[0] = (struct pollfd){ .fd = -1 };
+	d->poll.nfds = 1;
+	d->poll.session = NULL;
 	deadline = loop_earlier(deadline, d->config.ops->prepare(d->config.sink, &d->poll));
 	deadline = loop_earlier(deadline, loop_earlier(driver_deadline(d), prepare_scan(d, sessions + 2)));
 	sessions[1] = d->poll.session;
-	loop_wait(sessions, 4, d->poll.fds, 2, d->backlog && !must_wait(d) ? 0 : deadline);
+	loop_wait(sessions, 4, d->poll.fds, d->poll.nfds, d->backlog && !must_wait(d) ? 0 : deadline);
 	driver_check_signals(d);
 }
 

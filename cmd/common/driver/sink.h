@@ -11,9 +11,12 @@
 
 #include <rmq.h>
 
-/* What a sink adds to the driver's poll.  The descriptors are -1 until it sets them. */
+enum { SINK_MAX_FDS = 257 };
+
+/* What a sink adds to the driver's poll.  It begins with one descriptor, which is -1 until the sink sets it. */
 struct sink_poll {
-	struct pollfd	 fds[2];
+	struct pollfd	 fds[SINK_MAX_FDS];
+	size_t		 nfds;
 	struct rmq	*session;	/* may be NULL */
 };
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* See hooks.h. */
 
+#include <sys/param.h>
 #include <sys/queue.h>
 #include <sys/wait.h>
 
@@ -15,6 +16,7 @@
 #include "process/capture.h"
 #include "process/environ.h"
 #include "settle/duplicate.h"
+#include "tool/memory.h"
 #include "tool/tool.h"
 #include "tool/ulimit.h"
 
@@ -24,20 +26,26 @@ enum stage { JUDGE, TRANSFORM, FINISHED };
 
 struct hooks_entry {
 	STAILQ_ENTRY(hooks_entry) next;
+	TAILQ_ENTRY(hooks_entry) next_unfinished;
 	enum stage	 stage;
+	bool		 has_commands;
+	struct capture	 captures[FINISHED];
 	struct hooks_result result;
+	size_t		 size;		/* its part of the hooks' bytes */
 	char		*bytes;		/* the allocation that holds the delivery's copied data */
+	char		*error;
 	char		 queue[];
 };
 
 struct hooks {
 	struct hooks_config config;
-	STAILQ_HEAD(, hooks_entry) pending;	/* deliveries in order; only the first has a running command */
-	size_t		 count;
+	STAILQ_HEAD(, hooks_entry) pending;	/* deliveries in order */
+	TAILQ_HEAD(, hooks_entry) unfinished;	/* those that need a command; the first config.jobs may run */
+	size_t		 count, nunfinished;
+	size_t		 with_commands, bytes;	/* of the pending deliveries */
+	bool		 draining;
 	struct hooks_entry *returned;	/* the entry that hooks_next() last returned; freed by its next call */
-	struct capture	 captures[FINISHED];
 	struct environ	 environ;
-	char		 error[1024];
 };
 
 struct hooks *
@@ -49,14 +57,28 @@ hooks_open(const struct hooks_config *config)
 		return NULL;
 	h = match_allocated(calloc(1, sizeof *h));
 	h->config = *config;
+	h->config.jobs = MAX(config->jobs, 1);
 	STAILQ_INIT(&h->pending);
+	TAILQ_INIT(&h->unfinished);
 	job_setup();
 	return h;
 }
 
 static void
-finish(struct hooks_entry *e, enum hooks_outcome outcome)
+add_size(struct hooks *h, struct hooks_entry *e, size_t bytes)
 {
+	e->size += bytes;
+	h->bytes += bytes;
+}
+
+static void
+finish(struct hooks *h, struct hooks_entry *e, enum hooks_outcome outcome)
+{
+	if (e->stage != FINISHED) {
+		TAILQ_REMOVE(&h->unfinished, e, next_unfinished);
+		h->nunfinished--;
+		add_size(h, e, e->captures[TRANSFORM].output.len);
+	}
 	e->stage = FINISHED;
 	e->result.outcome = outcome;
 }
@@ -73,10 +95,38 @@ hooks_submit(struct hooks *h, const struct rmq_delivery *delivery, const char *q
 	e->bytes = match_allocated(duplicate_bytes(&e->result.delivery));
 	e->result.body = e->result.delivery.body;
 	e->stage = h->config.judge != NULL ? JUDGE : TRANSFORM;
-	if (skip)
-		finish(e, HOOKS_SKIPPED);
+	e->has_commands = !skip;
+	add_size(h, e, sizeof *e + delivery->properties.len + delivery->body.len);
 	STAILQ_INSERT_TAIL(&h->pending, e, next);
+	TAILQ_INSERT_TAIL(&h->unfinished, e, next_unfinished);
 	h->count++;
+	h->nunfinished++;
+	h->with_commands += e->has_commands;
+	if (skip)
+		finish(h, e, HOOKS_SKIPPED);
+}
+
+/* Each job but the first may leave a result waiting, so that it need not idle until an earlier command has ended. */
+bool
+hooks_have_room(const struct hooks *h)
+{
+	size_t jobs = hooks_jobs(h);
+
+	return hooks_pending(h) == 0 || (!h->draining && h->nunfinished < jobs && h->with_commands < 2 * jobs - 1 &&
+	    !memory_is_full(MEMORY_BACKLOG, h->bytes));
+}
+
+void
+hooks_drain(struct hooks *h)
+{
+	if (hooks_pending(h) > 0)
+		h->draining = true;
+}
+
+size_t
+hooks_jobs(const struct hooks *h)
+{
+	return h != NULL ? (size_t)h->config.jobs : 0;
 }
 
 size_t
@@ -94,14 +144,15 @@ command_of(const struct hooks *h, const struct hooks_entry *e)
 static __attribute__((format(printf, 4, 5))) void
 fail(struct hooks *h, struct hooks_entry *e, int status, const char *format, ...)
 {
+	char line[1024];
 	va_list ap;
 
 	va_start(ap, format);
-	vsnprintf(h->error, sizeof h->error, format, ap);
+	vsnprintf(line, sizeof line, format, ap);
 	va_end(ap);
-	e->result.error = h->error;
+	e->result.error = e->error = match_allocated(strdup(line));
 	e->result.status = status;
-	finish(e, HOOKS_FAILED);
+	finish(h, e, HOOKS_FAILED);
 }
 
 static void
@@ -123,7 +174,7 @@ start(struct hooks *h, struct hooks_entry *e, struct rmq *mq)
 	match_require_memory(environ_make(&h->environ,
 	    &(struct environ_source){ .delivery = &original, .properties = &properties, .queue = e->queue }));
 	job.env = h->environ.vars;
-	if (!capture_start(&h->captures[e->stage], job, options, &error))
+	if (!capture_start(&e->captures[e->stage], job, options, &error))
 		fail(h, e, error.fault == JOB_NO_RESOURCES ? EX_OSERR : error.fault == JOB_NOT_FOUND ? 127 : 126,
 		    "cannot run %s: %s", job.argv[0], ulimit_strerror(error.code));
 }
@@ -145,13 +196,13 @@ report_failure(struct hooks *h, struct hooks_entry *e, enum capture_state state,
 {
 	const char *what = e->stage == JUDGE ? "cannot judge a message" : "cannot transform a message";
 	const char *name = command_of(h, e)[0];
-	struct rmq_bytes errors = errors_of(&h->captures[e->stage]);
+	struct rmq_bytes errors = errors_of(&e->captures[e->stage]);
 	struct rmq_bytes output = errors.len > 0 ? errors : e->stage == JUDGE ? e->result.judge_output : rmq_bytes("");
 	int status = code == 126 || code == 127 ? code : e->stage == JUDGE ? EX_SOFTWARE : EX_DATAERR;
 	int quoted = output.len < QUOTED_OUTPUT ? (int)output.len : QUOTED_OUTPUT;
 	char end[128];
 
-	job_describe(h->captures[e->stage].status, end, sizeof end);
+	job_describe(e->captures[e->stage].status, end, sizeof end);
 	if (state == CAPTURE_TIMED_OUT)
 		fail(h, e, status, "%s: %s did not finish within %g s (--command-timeout)", what, name,
 		    (double)h->config.timeout_ms / 1000);
@@ -165,7 +216,7 @@ report_failure(struct hooks *h, struct hooks_entry *e, enum capture_state state,
 static void
 complete_stage(struct hooks *h, struct hooks_entry *e, enum capture_state state)
 {
-	const struct capture *c = &h->captures[e->stage];
+	const struct capture *c = &e->captures[e->stage];
 	int code = state == CAPTURE_EXITED && WIFEXITED(c->status) ? WEXITSTATUS(c->status) : -1;
 	struct rmq_bytes output = { c->output.len, c->output.data };
 
@@ -176,7 +227,7 @@ complete_stage(struct hooks *h, struct hooks_entry *e, enum capture_state state)
 		e->result.body = output;
 	/* An uncaught exception gives status 1 in Python, Node.js, Ruby and Java. */
 	if (code == 1 && e->stage == JUDGE && errors_of(c).len == 0)
-		finish(e, HOOKS_SKIPPED);
+		finish(h, e, HOOKS_SKIPPED);
 	else if (code != 0)
 		report_failure(h, e, state, code);
 	else if (e->result.body.len == 0 && e->result.delivery.body.len > 0)
@@ -185,59 +236,90 @@ complete_stage(struct hooks *h, struct hooks_entry *e, enum capture_state state)
 	else if (e->stage == JUDGE && h->config.transform != NULL)
 		e->stage = TRANSFORM;
 	else
-		finish(e, HOOKS_SELECTED);
+		finish(h, e, HOOKS_SELECTED);
 }
 
-/*
- * Returns true if the entry is finished.  After starting a command it returns to the caller's loop, so that a series
- * of quick commands cannot delay heartbeats and signals.
- */
-static bool
+static void
 advance(struct hooks *h, struct hooks_entry *e, struct rmq *mq)
 {
 	enum capture_state state;
 
-	if (e->stage != FINISHED && h->captures[e->stage].pid != 0) {
-		if ((state = capture_poll(&h->captures[e->stage])) == CAPTURE_RUNNING)
-			return false;
+	if (e->captures[e->stage].pid != 0) {
+		if ((state = capture_poll(&e->captures[e->stage])) == CAPTURE_RUNNING)
+			return;
 		complete_stage(h, e, state);
 	}
 	if (e->stage != FINISHED)
 		start(h, e, mq);
-	return e->stage == FINISHED;
+}
+
+/* Each job gets one step, so that a series of quick commands cannot delay heartbeats and signals. */
+void
+hooks_run(struct hooks *h, struct rmq *mq)
+{
+	struct hooks_entry *e = h != NULL ? TAILQ_FIRST(&h->unfinished) : NULL, *next;
+
+	for (size_t i = 0; e != NULL && i < hooks_jobs(h); i++, e = next) {
+		next = TAILQ_NEXT(e, next_unfinished);
+		advance(h, e, mq);
+	}
 }
 
 bool
-hooks_next(struct hooks *h, struct rmq *mq, struct hooks_result *result)
+hooks_have_result(const struct hooks *h)
+{
+	return hooks_pending(h) > 0 && STAILQ_FIRST(&h->pending)->stage == FINISHED;
+}
+
+static void
+free_entry(struct hooks_entry *e)
+{
+	if (e == NULL)
+		return;
+	duplicate_free(e->bytes, &e->result.delivery);
+	rmq_buffer_free(&e->captures[JUDGE].output);
+	rmq_buffer_free(&e->captures[JUDGE].errors);
+	rmq_buffer_free(&e->captures[TRANSFORM].output);
+	free(e->error);
+	free(e);
+}
+
+bool
+hooks_next(struct hooks *h, struct hooks_result *result)
 {
 	if (h == NULL)
 		return false;
-	if (h->returned != NULL)
-		duplicate_free(h->returned->bytes, &h->returned->result.delivery);
-	free(h->returned);
+	free_entry(h->returned);
 	h->returned = NULL;
-	if (h->count == 0 || !advance(h, STAILQ_FIRST(&h->pending), mq))
+	if (!hooks_have_result(h))
 		return false;
 	h->returned = STAILQ_FIRST(&h->pending);
 	STAILQ_REMOVE_HEAD(&h->pending, next);
 	h->count--;
+	h->with_commands -= h->returned->has_commands;
+	h->bytes -= h->returned->size;
+	h->draining = h->draining && h->count > 0;
 	*result = h->returned->result;
 	return true;
 }
 
 int64_t
-hooks_prepare(const struct hooks *h, struct pollfd *fd)
+hooks_prepare(const struct hooks *h, struct pollfd *fds)
 {
-	enum stage stage;
+	const struct hooks_entry *e = h != NULL ? TAILQ_FIRST(&h->unfinished) : NULL;
+	int64_t deadline = -1;
+	size_t i;
 
-	*fd = (struct pollfd){ .fd = -1, .events = POLLIN };
-	if (hooks_pending(h) == 0)
-		return -1;
-	stage = STAILQ_FIRST(&h->pending)->stage;
-	if (stage == FINISHED || h->captures[stage].pid == 0)
-		return rmq_now();
-	fd->fd = h->captures[stage].fd;
-	return capture_deadline(&h->captures[stage]);
+	for (i = 0; e != NULL && i < hooks_jobs(h); i++, e = TAILQ_NEXT(e, next_unfinished)) {
+		const struct capture *c = &e->captures[e->stage];
+		int64_t due = c->pid != 0 ? capture_deadline(c) : rmq_now();
+
+		fds[i] = (struct pollfd){ .fd = c->pid != 0 ? c->fd : -1, .events = POLLIN };
+		deadline = i == 0 ? due : MIN(deadline, due);
+	}
+	for (; i < hooks_jobs(h); i++)
+		fds[i] = (struct pollfd){ .fd = -1 };
+	return deadline;
 }
 
 void
@@ -247,10 +329,11 @@ hooks_cancel(struct hooks *h)
 
 	if (h == NULL)
 		return;
-	capture_kill(&h->captures[JUDGE]);
-	capture_kill(&h->captures[TRANSFORM]);
-	STAILQ_FOREACH(e, &h->pending, next)
-		finish(e, HOOKS_SKIPPED);
+	STAILQ_FOREACH(e, &h->pending, next) {
+		if (e->stage != FINISHED)
+			capture_kill(&e->captures[e->stage]);
+		finish(h, e, HOOKS_SKIPPED);
+	}
 }
 
 void
@@ -261,11 +344,8 @@ hooks_free(struct hooks *h)
 	if (h == NULL)
 		return;
 	hooks_cancel(h);
-	while (hooks_next(h, NULL, &discarded))
+	while (hooks_next(h, &discarded))
 		;
-	rmq_buffer_free(&h->captures[JUDGE].output);
-	rmq_buffer_free(&h->captures[JUDGE].errors);
-	rmq_buffer_free(&h->captures[TRANSFORM].output);
 	environ_free(&h->environ);
 	free(h);
 }

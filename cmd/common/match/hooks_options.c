@@ -9,6 +9,7 @@
 
 #include "match/hooks.h"
 #include "match/memory.h"
+#include "tool/tool.h"
 
 static const char blanks[] = " \t\r\n";
 static struct hooks_config config = { .timeout_ms = 30000 };
@@ -19,6 +20,9 @@ static struct hooks_config config = { .timeout_ms = 30000 };
 	    "only messages for which COMMAND, given the body, exits with 0; status 1 excludes a message" }, \
 	{ 0, "transform", "COMMAND", hooks_set_command, &config.transform, "pipe each body through COMMAND", \
 	    .common = (transform_is_common) }, \
+	{ 'P', "jobs", "N", opt_number, &config.jobs, \
+	    "run --judge and --transform for N messages at once, keeping their order (default: 1)", \
+	    .min = 1, .max = HOOKS_MAX_JOBS }, \
 	{ 0, "command-timeout", "SECS", opt_seconds, &config.timeout_ms, \
 	    "time limit for one run of --judge or --transform (default: 30)", .min = 1, .max = INT64_MAX }
 
@@ -29,6 +33,13 @@ const struct hooks_config *
 hooks_options(void)
 {
 	return &config;
+}
+
+void
+hooks_check_options(void)
+{
+	if (config.jobs > 0 && config.judge == NULL && config.transform == NULL)
+		tool_usage("-P (--jobs) needs --judge or --transform");
 }
 
 static bool

@@ -54,7 +54,7 @@ prefetch_follows_the_table(void **state)
 {
 	(void)state;
 	for (const struct row *r = rows; r < rows + sizeof rows / sizeof *rows; r++) {
-		struct pace automatic = pace_new(500, false), fixed = pace_new(r->in_effect, true);
+		struct pace automatic = pace_new(500, false, 0), fixed = pace_new(r->in_effect, true, 0);
 		uint16_t asked = ask(&automatic, r);
 
 		if (asked != r->asked)
