@@ -147,6 +147,20 @@ overtake() {
 	[ "$output" = '3 4 5 6 ' ]
 }
 
+@test "a connection that is cut while commands of -P run loses no message" {
+	for command in "move $q $t" "receive -q $q --until-empty -F %s"; do
+		fill "$q" 12
+		rm -f proxy.out
+		spawn_proxy --outage 60.80:0.1 # at the first basic.ack
+		# shellcheck disable=SC2086
+		run -0 --separate-stderr $command -v -u "$through$vhost" -P 3 --transform 'sh -c "sleep 0.1; cat; echo"'
+		# shellcheck disable=SC2154
+		[[ $stderr == *'lost the connection'* ]]
+		[ "$(xargs -n 1 <<<"$output $(drain "$t")" | sort -nu)" = "$(seq 12)" ]
+		[ "$(depth "$q")" -eq 0 ]
+	done
+}
+
 @test "-P needs a command, and a number in its range" {
 	for command in "move $q $t" "receive -q $q" "receive-logs -e amq.topic"; do
 		# shellcheck disable=SC2086
