@@ -30,7 +30,7 @@ ways=(typed scripted wrapped unattended)
 		[ "$(<out)" = '--jobs 2' ]
 	done
 	run -64 typed 'echo hi | rmq send -u "$AMQP_URL"'
-	[[ $output == *'rmq send -u URL -'* ]]
+	[[ $output == *'nothing to send'* && $output != *://* ]]
 	run -64 typed 'rmq send hi -u amqp://app:secret@127.0.0.1:1'
 	[[ $output != *secret* ]]
 }
@@ -128,15 +128,15 @@ ways=(typed scripted wrapped unattended)
 		read -r program default <<<"$row"
 		drop "$default"
 		run -0 typed "echo 'order 19' | rmq $program orders"
-		[[ $output == *"standard input is not read; to send it: rmq $program -q orders -"*"to queue '$default'" ]]
-		typed "echo 'order 19' | ${lines[0]#*to send it: }"
+		[[ $output == *"standard input is not read; to send it, give the operand to -q, and end the command with -"*"to queue '$default'" ]]
+		typed "echo 'order 19' | rmq $program -q orders -"
 		[ "$(receive -q orders --until-empty)" = 'order 19' ]
 		run -0 unattended "echo 'order 19' | rmq $program orders"
 		[ -z "$output" ]
 		[ "$(receive -q "$default" --until-empty)" = $'orders\norders' ]
 	done
 	run -0 typed 'echo hi | emit-log events'
-	[[ $output == *'emit-log -e events -'* ]]
+	[[ $output == *'give the operand to -e, '* ]]
 	run -0 typed 'echo hi | emit-log disk full'
 	[[ $output == *'standard input is not read, because the operands are the message'* ]]
 	run -0 typed "send hi; echo hi | send -; echo hi | send -q $q word"
@@ -149,11 +149,6 @@ ways=(typed scripted wrapped unattended)
 		[[ ${lines[0]} == *'warning: no queue receives '* && ${#lines[0]} -le 80 ]]
 		[[ ${lines[1]} == *": 'rmq exchange route' shows why" ]]
 	done
-}
-
-@test "the advice for unread input keeps the options" {
-	run -64 typed "echo hi | send -q $q --vhost other"
-	[[ $output == *"use 'send -q $q --vhost other -' for one message, or "* ]]
 }
 
 @test "options after an unknown command get no warning of their own" {

@@ -192,27 +192,6 @@ restores_same() { # OPTION...
 	[ "$(depth "$q")" = "$(backup | wc -l)" ]
 }
 
-@test "a terminal gets a command that sends the backup" {
-	run on_terminal "seq 3 | rmq emit-log -e amq.topic --type topic --require-route -l -H 'a=b c' '$q.it s'"
-	[[ $output =~ '; to send it, run this in the same environment: '(rmq\ emit-log[^$'\r\n']*) ]]
-	queue declare "$q"
-	queue bind "$q" amq.topic "$q.*"
-	eval "${BASH_REMATCH[1]}"
-	[ "$(receive -q "$q" --until-empty -F '%r %{header:a} %s|')" = "$q.it s b c 1|$q.it s b c 2|$q.it s b c 3|" ]
-}
-
-@test "a terminal gets no command that it would show with escapes" {
-	run on_terminal "seq 3 | send -r $q -l -H 'a=b"$'\t'"c'"
-	[[ $output == *'repeat the command without its pipe'* ]]
-}
-
-@test "a terminal gets no command that has a placeholder or is cut" {
-	for options in "-u '$AMQP_URL'" "-H a=https://user@example" "-H a=$(printf %05000d 0)"; do
-		run on_terminal "seq 3 | send -r $q -l $options"
-		[[ $output == *'repeat the command without its pipe'* ]]
-	done
-}
-
 @test "the backup of a FIFO takes its place as the file" {
 	run -67 send -r "$q" -l -f <(seq 3)
 	[[ $output =~ "repeat the command with this in place of '/dev/fd/"[0-9]+"': "([^$'\n']*) ]]

@@ -30,17 +30,18 @@ bind_to() { # TYPE KEY [ARGUMENTS]
 	[ "$output" = $'kern.critical:Hello World!\nerror:Hello World!\n:Hello World!' ]
 }
 
-@test "unread standard input is a usage error that suggests two commands" {
-	local nothing='nothing to send: standard input is read only on request; use'
+@test "unread standard input is a usage error that names two ways to read it" {
+	local nothing='nothing to send: standard input is read only on request; end the command with -'
+	local or_lines='for one message, or use the option -l for one per line'
 	run -64 send -q "$q" < <(echo hi)
-	[ "$output" = "send: $nothing 'send -q $q -' for one message, or 'send -q $q -l' for one per line (see send --help)" ]
+	[ "$output" = "send: $nothing $or_lines (see send --help)" ]
 	run ! depth "$q"
 	run -64 work-publish <<<hi
-	[[ $output == *"$nothing 'work-publish -' for one message, or 'work-publish -l' for one per line"* ]]
+	[[ $output == *"$nothing $or_lines"* ]]
 	run -64 emit_log_topic a.b <<<hi
-	[[ $output == *"$nothing 'emit_log_topic a.b -' for one message, or 'emit_log_topic -l a.b' for one per line"* ]]
+	[[ $output == *"$nothing $or_lines"* ]]
 	run -64 rpc-call <<<hi
-	[[ $output == *"$nothing 'rpc-call -' or 'rpc-call -f FILE' (see"* ]]
+	[[ $output == *"$nothing, or use -f FILE (see"* ]]
 }
 
 @test "a sender in a read loop leaves the loop's input alone" {
@@ -73,30 +74,20 @@ bind_to() { # TYPE KEY [ARGUMENTS]
 	[[ $output == *"goes first: 'a;b' pause (see "* ]]
 }
 
-@test "a suggested command is quoted, and says if options are left out" {
-	run -64 send -q 'a;b' <<<hi
-	[[ $output == *"use \"send -q 'a;b' -\" for one message, or \"send -q 'a;b' -l\" for one per line (see "* ]]
-	run -64 send -e '' -r "it's" <<<hi
-	[[ $output == *"use \"send -e '' -r 'it'\\''s' -\" for one message, or "* ]]
-	run -64 emit_log_topic 'a b' <<<hi
-	[[ $output == *"use \"emit_log_topic 'a b' -\" for one message, or \"emit_log_topic -l 'a b'\" for one per line"* ]]
+@test "the advice for unread input ends the headers once" {
 	run -64 emit_log_headers a=b <<<hi
-	[[ $output == *"use 'emit_log_headers a=b -- -' for one message, or "* ]]
-	for option in --vhost=secret "--url=amqp://app:secret@127.0.0.1:1" --context=secret --port=1; do
-		run -64 send -q "$q" "$option" <<<hi
-		[[ $output == *"'send -q $q -l' for one per line, and keep any other options (see "* && $output != *secret* ]]
-	done
-	run -64 typed 'echo hi | emit_log_topic -p cron.err'
-	[[ $output == *"use 'emit_log_topic -p cron.err -' for one message, or 'emit_log_topic -p cron.err -l' for one per line (see "* ]]
+	[[ $output == *'end the command with -- - for one message'* ]]
+	run -64 emit_log_headers a=b -- <<<hi
+	[[ $output == *'end the command with - for one message'* ]]
 }
 
 @test "the suggested input works with --spool and --checkpoint" {
 	run -64 emit_log_topic --spool kept backup.error <<<hi
-	[[ $output == *"use 'emit_log_topic backup.error -', and keep any other options"* ]]
+	[[ $output == *'end the command with - (see '* ]]
 	emit_log_topic --spool kept backup.error - <<<hi
 	for sender in send work-publish; do
 		run -64 $sender -q "$q" --spool kept <<<hi
-		[[ $output == *"use '$sender -q $q -', and keep"* ]]
+		[[ $output == *'end the command with - (see '* ]]
 		run -64 $sender -q "$q" --checkpoint state <<<hi
 		[[ $output == "$sender: --checkpoint needs --file"* ]]
 	done

@@ -98,7 +98,7 @@ converts() { # FORMAT COMMAND OPTION... FILE
 
 	# shellcheck disable=SC2016 # for the terminal's shell
 	run on_terminal 'echo x | send --tls-key "$(cat client.key)" --cert="$(cat client.pem)"'
-	[[ $output == *'nothing to send: '*' --tls-key PEM --cert=PEM -'* && $output != *BEGIN* ]]
+	[[ $output == *'nothing to send: '* && $output != *BEGIN* ]]
 
 	mv client.key ./--BEGIN.key
 	accepts --tls-cert client.pem --tls-key ./--BEGIN.key
@@ -118,9 +118,9 @@ converts() { # FORMAT COMMAND OPTION... FILE
 	export key
 	# shellcheck disable=SC2016 # for the terminal's shell
 	run on_terminal 'echo x | send --tls-key "$key" --cert="$key" --tls-ca "$key"'
-	[[ $output == *'nothing to send: '*" --tls-key ${key::12}... --cert=${key::12}... --tls-ca ${key::12}... -"* && $output != *"${key::13}"* ]]
+	[[ $output == *'nothing to send: '* && $output != *"${key::13}"* ]]
 	run on_terminal "echo x | send -u amqps://127.0.0.1?keyfile=$(base64 -w0 client.key)"
-	[[ $output == *'nothing to send: '*' -u URL -'* ]]
+	[[ $output == *'nothing to send: '* && $output != *keyfile* ]]
 }
 
 @test "a long name that could be base64 is used if it exists, and shown whole if it is clearly a name" {
@@ -134,14 +134,6 @@ converts() { # FORMAT COMMAND OPTION... FILE
 	[[ $output == *'cannot open keykeykeykey...: No such file or directory; '* ]]
 	cp client.key "$long"
 	accepts --tls-cert client.pem --tls-key "$long"
-	run on_terminal "echo x | send --tls-key $long --message-id x$long"
-	[[ $output == *'nothing to send: '*" --tls-key $long --message-id x$long -"* ]]
-}
-
-@test "a hint keeps a long text whole if the option before it only begins like --key" {
-	local text='the night shift has checked every pump and found nothing to report'
-	run on_terminal "echo x | send --port 1 -W 0.1 --keep-trying '$text'"
-	[[ $output == *'to send it: '*" --keep-trying -q '$text' -"* ]]
 }
 
 @test "PEM from a pipe is accepted, and a FIFO that was refused is not opened again" {

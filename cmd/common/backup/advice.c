@@ -35,10 +35,7 @@ backup_advise_discarded(const struct backup *b, const char *options)
 	    cmdline_word(b->path));
 }
 
-/*
- * Only a terminal gets the command line, because a header's value may be a secret.  The backup is given as a file and
- * not through a pipe, so that a second failure makes no second backup.
- */
+/* The backup is given as a file and not through a pipe, so that a second failure makes no second backup. */
 void
 backup_advise_unsent(const struct backup *b, struct backup_unsent input)
 {
@@ -49,9 +46,6 @@ backup_advise_unsent(const struct backup *b, struct backup_unsent input)
 	else if (input.file != NULL && strcmp(input.file, "-") != 0)
 		tool_warn(SAVED_INPUT "repeat the command with this in place of '%s': %s", what, b->path, remark(b),
 		    input.first_step, input.file, path);
-	else if (tool_has_terminal() && cmdline_is_exact())
-		tool_warn(SAVED_INPUT "run this in the same environment: %s%s < %s", what, b->path, remark(b),
-		    input.first_step, cmdline_options(), cmdline_operands(INT_MAX), path);
 	else
 		tool_warn(SAVED_INPUT "repeat the command without its pipe, and add: < %s", what, b->path, remark(b),
 		    input.first_step, path);

@@ -38,6 +38,16 @@ add_url(struct line *l, const char *url)
 	free(hidden);
 }
 
+/* A key that was given in place of a file's name must not be shown. */
+static char *
+quote_value(const char *option, const char *value)
+{
+	bool is_tls = strncmp(option, "--tls-", strlen("--tls-")) == 0;
+
+	return cmdline_quote(strstr(value, RMQ_PEM_BEGIN) != NULL || (is_tls && rmq_tls_file_is_base64(value)) ?
+	    "FILE" : value);
+}
+
 char *
 repeat_options(const struct repeat_source *from)
 {
@@ -59,7 +69,7 @@ repeat_options(const struct repeat_source *from)
 		add_url(&l, from->urls->items[i]);
 	for (size_t i = 0; i < sizeof named / sizeof *named; i++)
 		if (named[i].value != NULL)
-			add_option(&l, named[i].option, cmdline_quote_value(named[i].option, named[i].value));
+			add_option(&l, named[i].option, quote_value(named[i].option, named[i].value));
 	if (o->port != 0)
 		fprintf(l.stream, " --port %d", (int)o->port);
 	if (password == PASSWORD_OF_URL ? l.hid_password : password != PASSWORD_OF_FILE)

@@ -87,11 +87,12 @@ publish(const struct target *target, const char *default_text, int argc, char *a
 }
 
 void
-publish_check_input(int words, const struct destination_options *destination)
+publish_check_input(int words, bool has_destination, const char *ending)
 {
 	const struct publish_options *o = &publish_options;
 
 	/* These three options have their own errors, which say what input they need. */
 	if (o->checkpoint == NULL && input_options.follow == INPUT_FOLLOW_NO && o->pace == 0)
-		default_check(words, destination, o->spool == NULL ? "-l" : NULL);
+		default_check(words, has_destination, ending,
+		    o->spool == NULL ? " for one message, or use the option -l for one per line" : "");
 }

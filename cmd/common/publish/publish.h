@@ -39,7 +39,7 @@ struct target {
 };
 
 /* As default_check(), but suggests only what works with the options of opt_publish. */
-void	publish_check_input(int words, const struct destination_options *destination);
+void	publish_check_input(int words, bool has_destination, const char *ending);
 /*
  * Sends the operands, joined by blanks, or what the options of opt_input and the
  * operand "-" name, or the default text: see source.h.
