@@ -49,12 +49,6 @@ reports_own_output(void)
 	return tap != NO_TAP;
 }
 
-[[noreturn]] static void
-fail_for_memory(void)
-{
-	tool_fail(EX_OSERR, "cannot write a report: out of memory");
-}
-
 /* "orders order.new: ./place-order".  The arguments are left out, because they may be secrets. */
 static char *
 describe(const struct expect *what)
@@ -64,14 +58,14 @@ describe(const struct expect *what)
 	FILE *to = open_memstream(&text, &len);
 
 	if (to == NULL)
-		fail_for_memory();
+		tool_out_of_memory();
 	fputs(what->queue != NULL ? what->queue : what->exchange, to);
 	for (size_t i = 0; i < what->keys.count; i++)
 		fprintf(to, " %s", what->keys.items[i]);
 	if (what->command[0] != NULL)
 		fprintf(to, ": %s", what->command[0]);
 	if (fclose(to) == EOF || text == NULL)
-		fail_for_memory();
+		tool_out_of_memory();
 	return text;
 }
 
@@ -123,7 +117,7 @@ print_name(void)
 	char *text = escape_for(isatty(STDOUT_FILENO), name, strlen(name));
 
 	if (text == NULL)
-		fail_for_memory();
+		tool_out_of_memory();
 	for (const char *p = text; *p != '\0'; p++)
 		printf(*p == '#' || *p == '\\' ? "\\%c" : "%c", *p);
 	putchar('\n');

@@ -10,12 +10,6 @@
 #include "tool/escape.h"
 #include "tool/tool.h"
 
-[[noreturn]] static void
-fail_for_memory(void)
-{
-	tool_fail(EX_OSERR, "cannot report the result: out of memory");
-}
-
 void
 result_fail(struct test_result *r, int status, const char *fmt, ...)
 {
@@ -26,7 +20,7 @@ result_fail(struct test_result *r, int status, const char *fmt, ...)
 	r->status = status;
 	va_start(ap, fmt);
 	if (vasprintf(&r->why, fmt, ap) == -1)
-		fail_for_memory();
+		tool_out_of_memory();
 	va_end(ap);
 }
 
@@ -36,7 +30,7 @@ result_open(struct rmq_buffer *text)
 	FILE *to = open_memstream(&text->data, &text->len);
 
 	if (to == NULL)
-		fail_for_memory();
+		tool_out_of_memory();
 	return to;
 }
 
@@ -47,7 +41,7 @@ result_print_lines(FILE *to, const char *prefix, const char *text)
 		char *safe = escape_for(isatty(fileno(to)), text, len = strcspn(text, "\n"));
 
 		if (safe == NULL)
-			fail_for_memory();
+			tool_out_of_memory();
 		fprintf(to, "%s%s\n", prefix, safe);
 		free(safe);
 	}

@@ -236,8 +236,7 @@ show(const struct asking *a)
 	else if (!for_people || a->what->every == 0)
 		table_print(stdout, a->answers, for_people);
 	else {
-		if ((f = open_memstream(&text, &size)) == NULL)
-			tool_fail(EX_OSERR, "cannot print workers: out of memory");
+		f = tool_allocated(open_memstream(&text, &size));
 		table_print(f, a->answers, true);
 		if (fclose(f) == EOF || text == NULL)
 			tool_fail(EX_OSERR, "cannot print workers: out of memory");

@@ -27,19 +27,11 @@ static const struct column {
 };
 enum { COLUMNS = sizeof columns / sizeof *columns, MAX_ERROR = 1200 };
 
-static void *
-check(void *p)
-{
-	if (p == NULL)
-		tool_fail(EX_OSERR, "cannot print workers: out of memory");
-	return p;
-}
-
 static void
 add(struct rmq_buffer *to, const char *text, size_t len)
 {
 	if (!rmq_buffer_add(to, text, len))
-		check(NULL);
+		tool_out_of_memory();
 }
 
 static void
@@ -75,7 +67,7 @@ cell(const json_t *worker, const struct column *c, bool for_people)
 	}
 	if (text.len == 0)
 		add(&text, "-", 1);
-	safe = check(escape_for(for_people, text.data, text.len));
+	safe = tool_allocated(escape_for(for_people, text.data, text.len));
 	rmq_buffer_free(&text);
 	return safe;
 }
@@ -118,7 +110,7 @@ print_command(FILE *f, const json_t *command)
 	double seconds = json_number_value(json_object_get(command, "seconds"));
 	int64_t s = seconds > 0 && seconds < INT32_MAX ? (int64_t)seconds : 0;
 	const char *label = label_message(id, key);
-	char *safe = check(escape(label, strlen(label)));
+	char *safe = tool_allocated(escape(label, strlen(label)));
 
 	fprintf(f, "  %" PRId64 ":%02d:%02d  %s\n", s / 3600, (int)(s / 60 % 60), (int)(s % 60), safe);
 	free(safe);
@@ -186,8 +178,8 @@ table_print_json(FILE *f, const json_t *answers, bool for_people)
 	char *line, *safe;
 
 	json_array_foreach(answers, i, worker) {
-		line = check(json_dumps(worker, JSON_COMPACT | JSON_REAL_PRECISION(6)));
-		safe = for_people ? check(escape(line, strlen(line))) : NULL;
+		line = tool_allocated(json_dumps(worker, JSON_COMPACT | JSON_REAL_PRECISION(6)));
+		safe = for_people ? tool_allocated(escape(line, strlen(line))) : NULL;
 		fprintf(f, "%s\n", for_people ? safe : line);
 		free(safe);
 		free(line);
@@ -212,7 +204,7 @@ void
 table_sort(json_t *answers)
 {
 	size_t n = json_array_size(answers), i;
-	json_t **all = check(calloc(n + 1, sizeof *all));
+	json_t **all = tool_allocated(calloc(n + 1, sizeof *all));
 
 	for (i = 0; i < n; i++)
 		all[i] = json_incref(json_array_get(answers, i));

@@ -36,8 +36,7 @@ allocate(struct repeats *r)
 	uint64_t words = MIN_WORDS + r->expected / MESSAGES_PER_WORD;
 
 	r->words = words < MAX_WORDS ? (size_t)words : MAX_WORDS;
-	if ((r->published = calloc(r->words, sizeof *r->published)) == NULL)
-		tool_fail(EX_OSERR, "cannot move a message: out of memory");
+	r->published = tool_allocated(calloc(r->words, sizeof *r->published));
 }
 
 void

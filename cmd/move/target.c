@@ -8,10 +8,8 @@
 void *
 target_new(size_t size, const struct target_ops *ops, const struct move_plan *plan, const char *verb)
 {
-	struct move_target *t = calloc(1, size);
+	struct move_target *t = tool_allocated(calloc(1, size));
 
-	if (t == NULL)
-		tool_fail(EX_OSERR, "cannot move a message: out of memory");
 	*t = (struct move_target){ .ops = ops, .plan = plan, .verb = verb, .state = TARGET_OPEN };
 	return t;
 }

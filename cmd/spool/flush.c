@@ -39,9 +39,7 @@ send_all(struct flush *f)
 
 	f->loaded = 0;
 	shelf_list_in_order(&f->shelf, f->dir);
-	f->items = calloc(f->shelf.count + 1, sizeof *f->items);
-	if (f->items == NULL)
-		tool_fail(EX_OSERR, "cannot read the messages: out of memory");
+	f->items = tool_allocated(calloc(f->shelf.count + 1, sizeof *f->items));
 	for (i = 0; i < f->shelf.count && !f->over && f->interrupt.signal == 0; i++)
 		if (f->items[i].fate == WAITS && item_load(f, i))
 			send_place(f, i);
@@ -119,9 +117,7 @@ spool_flush(const char *dir, const char *id)
 		f.config.retry_limit = f.limit;
 	/* A full queue must leave time for the other messages. */
 	f.config.nack_limit = f.config.retry_limit == RMQ_NO_RETRY ? RMQ_NO_RETRY : f.limit / 3;
-	f.envelope = rmq_envelope_new();
-	if (f.envelope == NULL)
-		tool_fail(EX_OSERR, "cannot read the messages: out of memory");
+	f.envelope = tool_allocated(rmq_envelope_new());
 	loop_catch_end();
 	do {
 		before = f.delivered + f.aside;

@@ -18,14 +18,6 @@ extern char **environ;
 
 static char *inherited_url;
 
-static void *
-check(void *allocation)
-{
-	if (allocation == NULL)
-		tool_fail(EX_OSERR, "cannot prepare the command's environment: out of memory");
-	return allocation;
-}
-
 void
 export_keep_url(void)
 {
@@ -33,14 +25,14 @@ export_keep_url(void)
 
 	inherit_drop_defaults();
 	if ((name = urls_variable()) != NULL && (url = getenv(name)) != NULL)
-		inherited_url = check(strdup(url));
+		inherited_url = tool_allocated(strdup(url));
 }
 
 /* The exported URL omits our --connection-name, which is not the command's and which other clients would refuse. */
 static char *
 format_url(const struct connect_state *state, const char *vhost)
 {
-	struct rmq_uri *uris = check(calloc(state->urls->count, sizeof *uris));
+	struct rmq_uri *uris = tool_allocated(calloc(state->urls->count, sizeof *uris));
 	char *url;
 
 	for (size_t i = 0; i < state->urls->count; i++) {
@@ -68,7 +60,7 @@ variables_for(const char *vhost)
 		explicit_bzero(url, strlen(url));
 	free(url);
 	free(options);
-	url = check(state->is_variable && vhost == NULL ? strdup(inherited_url) : format_url(state, vhost));
+	url = tool_allocated(state->is_variable && vhost == NULL ? strdup(inherited_url) : format_url(state, vhost));
 	options = inherit_format(url, state->overrides, renewal_source());
 	variables[URL] = (struct environ_variable){ urls_variables[0], url };
 	variables[OPTIONS] = (struct environ_variable){ inherit_variable, options };
@@ -91,9 +83,9 @@ export_copy(void)
 
 	while (environ[n] != NULL)
 		n++;
-	copy = check(calloc(n + MAX_ADDED + 1, sizeof *copy));
+	copy = tool_allocated(calloc(n + MAX_ADDED + 1, sizeof *copy));
 	for (size_t i = 0; i < n; i++)
-		copy[i] = check(strdup(environ[i]));
+		copy[i] = tool_allocated(strdup(environ[i]));
 	return copy;
 }
 
@@ -109,7 +101,7 @@ set_variable(char **env, const char *name, const char *value, bool add)
 		return;
 	free(*env);
 	if (asprintf(env, "%s=%s", name, value) == -1)
-		check(NULL);
+		tool_out_of_memory();
 }
 
 /* Sets the connection's variables in `env', and returns the exported URL. */

@@ -81,8 +81,7 @@ split(const char *value, const char *fields[FIELDS])
 	static char *copy;
 	char *rest;
 
-	if ((rest = copy = strdup(value)) == NULL)
-		tool_fail(EX_OSERR, "cannot prepare the connection: out of memory");
+	rest = copy = tool_allocated(strdup(value));
 	for (int i = 0; i < FIELDS; i++) {
 		if (rest == NULL)
 			return false;

@@ -7,14 +7,6 @@
 #include "connect/overrides.h"
 #include "tool/tool.h"
 
-static void *
-check(void *p)
-{
-	if (p == NULL)
-		tool_fail(EX_OSERR, "cannot prepare the connection: out of memory");
-	return p;
-}
-
 bool
 overrides_server_has_port(const struct overrides *o)
 {
@@ -47,7 +39,7 @@ replace(char **field, const char *value)
 	if (*field != NULL)
 		explicit_bzero(*field, strlen(*field));
 	free(*field);
-	*field = check(strdup(value));
+	*field = tool_allocated(strdup(value));
 }
 
 static void
@@ -134,7 +126,7 @@ refine(const struct overrides *o, struct rmq_uri *u, const char *password)
 void
 overrides_apply(const struct overrides *o, struct urls *urls, const char *password)
 {
-	char *user = check(strdup(urls->uris[0].user));
+	char *user = tool_allocated(strdup(urls->uris[0].user));
 
 	for (size_t i = 0; i < urls->count; i++) {
 		bool same = o->username != NULL || strcmp(urls->uris[i].user, user) == 0;

@@ -120,8 +120,7 @@ keep(char *password)
 			continue;
 		explicit_bzero(u->password, strlen(u->password));
 		free(u->password);
-		if ((u->password = strdup(password)) == NULL)
-			tool_fail(EX_OSERR, "cannot keep the password: out of memory");
+		u->password = tool_allocated(strdup(password));
 	}
 	explicit_bzero(password, strlen(password));
 	free(password);

@@ -66,8 +66,7 @@ lookback_new(struct driver *driver, const struct consume *what, struct stream *s
 
 	if (stream_lookback() == 0 || what->queues[0] == NULL)	/* a temporary queue is no stream */
 		return NULL;
-	if ((l = calloc(1, sizeof *l + n * sizeof *l->searches)) == NULL)
-		tool_fail(EX_OSERR, "cannot receive: out of memory");
+	l = tool_allocated(calloc(1, sizeof *l + n * sizeof *l->searches));
 	*l = (struct lookback){ driver, what->queues, n, stream_lookback(), streams };
 	for (unsigned i = 0; i < n; i++)
 		stream_subscribe(driver->mq, (struct rmq_consumer){ l->queues[i], 1, .needs_stream = true }, "next");

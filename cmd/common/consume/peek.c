@@ -33,10 +33,8 @@ struct peek *
 peek_new(const struct consume *what, const struct consume_plan *plan, struct driver *driver,
     const struct stream *streams)
 {
-	struct peek *p = calloc(1, sizeof *p + what->nqueues * sizeof *p->sources);
+	struct peek *p = tool_allocated(calloc(1, sizeof *p + what->nqueues * sizeof *p->sources));
 
-	if (p == NULL)
-		tool_fail(EX_OSERR, "cannot receive: out of memory");
 	*p = (struct peek){ what, plan, driver, streams };
 	return p;
 }

@@ -38,17 +38,10 @@ summary_wanted(void)
 	return fields.count > 0;
 }
 
-[[noreturn]] static void
-out_of_memory(void)
-{
-	tool_fail(EX_OSERR, "cannot receive: out of memory");
-}
-
 static void
 append(struct rmq_bytes text)
 {
-	if (!rmq_buffer_add(&key, text.data, text.len))
-		out_of_memory();
+	tool_require_memory(rmq_buffer_add(&key, text.data, text.len));
 }
 
 static void
@@ -83,8 +76,7 @@ append_json_string(struct rmq_bytes text)
 		string = json_string(escaped);
 		free(escaped);
 	}
-	if ((json = json_dumps(string, JSON_ENCODE_ANY)) == NULL)
-		out_of_memory();
+	json = tool_allocated(json_dumps(string, JSON_ENCODE_ANY));
 	append(rmq_bytes(json));
 	free(json);
 	json_decref(string);
@@ -143,7 +135,7 @@ summary_add(struct rmq *mq, const struct rmq_delivery *delivery)
 	if ((count = json_object_get(counts, key.data)) != NULL)
 		json_integer_set(count, json_integer_value(count) + 1);
 	else if (json_object_set_new_nocheck(counts, key.data, json_integer(1)) == -1)
-		out_of_memory();
+		tool_out_of_memory();
 }
 
 void
@@ -181,7 +173,7 @@ measure_columns(const struct summary_row *rows, size_t nrows)
 	int *widths = calloc(fields.count, sizeof *widths);
 
 	if (widths == NULL)
-		out_of_memory();
+		tool_out_of_memory();
 	for (size_t i = 0; i + 1 < fields.count; i++)
 		widths[i] = width_of(rmq_bytes(fields.items[i].name));
 	for (size_t n = 0; n < nrows; n++) {
@@ -270,8 +262,7 @@ summary_print(struct output *out)
 
 	if (counts == NULL)
 		return;
-	if ((rows = calloc(json_object_size(counts), sizeof *rows)) == NULL)
-		out_of_memory();
+	rows = tool_allocated(calloc(json_object_size(counts), sizeof *rows));
 	json_object_foreach(counts, text, count)
 		rows[nrows++] = (struct summary_row){ text, json_integer_value(count) };
 	qsort(rows, nrows, sizeof *rows, compare_rows);

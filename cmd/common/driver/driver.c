@@ -12,10 +12,8 @@
 void
 driver_init(struct driver *d, const struct driver_config *config, struct rmq *mq)
 {
-	struct driver_scan *s = calloc(1, sizeof *s + config->scan.nqueues * sizeof *s->rest);
+	struct driver_scan *s = tool_allocated(calloc(1, sizeof *s + config->scan.nqueues * sizeof *s->rest));
 
-	if (s == NULL)
-		tool_fail(EX_OSERR, "cannot keep a message: out of memory");
 	*d = (struct driver){ .config = *config, .mq = mq, .scan = s, .cancel_at = -1, .give_up_at = -1 };
 	s->browse = browse_new(&config->scan, mq, config->session);
 	d->unsettled = unsettled_new(config->session, mq, config->scan.requeues);

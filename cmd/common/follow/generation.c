@@ -16,10 +16,8 @@ enum { QUIET_WITH_SUCCESSOR = 5, QUIET_ALONE = 60 };
 struct generation *
 generation_append(struct generations *list)
 {
-	struct generation *g = calloc(1, sizeof *g);
+	struct generation *g = tool_allocated(calloc(1, sizeof *g));
 
-	if (g == NULL)
-		tool_fail(EX_OSERR, "cannot follow a file: out of memory");
 	TAILQ_INSERT_TAIL(list, g, link);
 	return g;
 }

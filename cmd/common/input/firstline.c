@@ -26,13 +26,6 @@ struct firstline {
 	pcre2_jit_stack		*stack;		/* NULL where PCRE2 interprets the pattern */
 };
 
-static void
-require_memory(bool allocated)
-{
-	if (!allocated)
-		tool_fail(EX_OSERR, "cannot use the pattern of --multiline: out of memory");
-}
-
 static pcre2_code *
 compile(const char *pattern)
 {
@@ -50,7 +43,7 @@ compile(const char *pattern)
 	    &offset, NULL);
 	if (code != NULL)
 		return code;
-	require_memory(error != PCRE2_ERROR_HEAP_FAILED);
+	tool_require_memory(error != PCRE2_ERROR_HEAP_FAILED);
 	pcre2_get_error_message(error, reason, sizeof reason);
 	tool_usage("cannot use the pattern of --multiline: %s, at offset %zu", (char *)reason, offset);
 }
@@ -61,13 +54,13 @@ firstline_compile(const char *pattern)
 	pcre2_code *code = compile(pattern);
 	struct firstline *f = malloc(sizeof *f);
 
-	require_memory(f != NULL);
+	tool_require_memory(f != NULL);
 	*f = (struct firstline){ code, pcre2_match_data_create(1, NULL), pcre2_match_context_create(NULL) };
-	require_memory(f->match != NULL && f->limits != NULL);
+	tool_require_memory(f->match != NULL && f->limits != NULL);
 	pcre2_set_heap_limit(f->limits, MAX_STACK_BYTES / 1024);
 	if (pcre2_jit_compile(code, PCRE2_JIT_COMPLETE) == 0) {
 		f->stack = pcre2_jit_stack_create(FIRST_STACK_BYTES, MAX_STACK_BYTES, NULL);
-		require_memory(f->stack != NULL);
+		tool_require_memory(f->stack != NULL);
 		pcre2_jit_stack_assign(f->limits, NULL, f->stack);
 	}
 	return f;

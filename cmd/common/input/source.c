@@ -28,8 +28,7 @@ static int64_t unmatched;	/* lines before the first match of --multiline; -1 aft
 static void
 add(struct input *in, const char *text, size_t len)
 {
-	if (!rmq_buffer_add(&in->buffer, text, len))
-		tool_fail(EX_OSERR, "cannot store the message: out of memory");
+	tool_require_memory(rmq_buffer_add(&in->buffer, text, len));
 }
 
 static bool

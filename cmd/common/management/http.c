@@ -94,8 +94,7 @@ static void
 load(void)
 {
 	find_functions();
-	if ((handle = curl.init()) == NULL)
-		tool_fail(EX_OSERR, "cannot start libcurl: out of memory");
+	handle = tool_allocated(curl.init());
 }
 
 static size_t

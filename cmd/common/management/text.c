@@ -11,9 +11,7 @@
 void *
 text_check(void *allocation)
 {
-	if (allocation == NULL)
-		tool_fail(EX_OSERR, "cannot continue: out of memory");
-	return allocation;
+	return tool_allocated(allocation);
 }
 
 static void *

@@ -5,19 +5,11 @@
 #include "message/headers.h"
 #include "tool/tool.h"
 
-[[noreturn]] static void
-fail_without_memory(void)
-{
-	tool_fail(EX_OSERR, "cannot declare queues: out of memory");
-}
-
 struct rmq_table *
 arguments_new(const struct rmq_table *from)
 {
-	struct rmq_table *table = rmq_table_copy(from);
+	struct rmq_table *table = tool_allocated(rmq_table_copy(from));
 
-	if (table == NULL)
-		fail_without_memory();
 	return table;
 }
 
@@ -27,8 +19,7 @@ arguments_set(struct rmq_table *table, const char *name, const char *text)
 {
 	struct rmq_error error;
 
-	if (!rmq_table_set(table, name, RMQ_STRING, text, &error))
-		fail_without_memory();
+	tool_require_memory(rmq_table_set(table, name, RMQ_STRING, text, &error));
 }
 
 void
@@ -44,7 +35,7 @@ arguments_suggest_number(struct rmq_table *table, const char *name, int64_t numb
 	struct rmq_error error;
 
 	if (!headers_have(table, name) && !rmq_table_set_integer(table, name, RMQ_INT64, number, &error))
-		fail_without_memory();
+		tool_out_of_memory();
 }
 
 /* https://www.rabbitmq.com/docs/quorum-queues#dead-lettering */

@@ -75,8 +75,7 @@ read_pipe(struct capture *c, int *fd, struct rmq_buffer *to, bool tail_only, siz
 	for (int i = 0; i < READS_PER_POLL && *fd != -1; i++) {
 		ssize_t n;
 
-		if (!rmq_buffer_reserve(to, READ_SIZE + (head > 0 ? head - to->len : 0)))
-			tool_fail(EX_OSERR, "cannot read the output of a command: out of memory");
+		tool_require_memory(rmq_buffer_reserve(to, READ_SIZE + (head > 0 ? head - to->len : 0)));
 		if ((n = read(*fd, to->data + to->len, READ_SIZE)) == -1)
 			return;
 		c->active_at = rmq_now();

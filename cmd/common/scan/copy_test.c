@@ -31,18 +31,10 @@ struct copy_test {
 	char			 failure[1024];
 };
 
-static void *
-allocated(void *p)
-{
-	if (p == NULL)
-		tool_fail(EX_OSERR, "cannot keep a message: out of memory");
-	return p;
-}
-
 struct copy_test *
 copy_test_new(const struct rmq_config *config, const struct rmq *source, int64_t wait_ms)
 {
-	struct copy_test *t = allocated(malloc(sizeof *t));
+	struct copy_test *t = tool_allocated(malloc(sizeof *t));
 	struct rmq_config own = *config;
 
 	own.own_exchanges = true;
@@ -80,7 +72,7 @@ copy_test_require(struct copy_test *t, const char *queue)
 		return;
 	if (!copy_test_pending(t))
 		t->started_at = rmq_now();
-	t->queues = allocated(reallocarray(t->queues, t->nqueues + 1, sizeof *t->queues));
+	t->queues = tool_allocated(reallocarray(t->queues, t->nqueues + 1, sizeof *t->queues));
 	t->queues[t->nqueues++] = queue;
 	outbox_connect(t->outbox);
 }

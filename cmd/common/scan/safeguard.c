@@ -51,10 +51,8 @@ struct safeguard *
 safeguard_new(const struct scan_config *config, struct rmq *mq, const struct rmq_config *session,
     const struct browse *browse, struct unsettled *unsettled)
 {
-	struct safeguard *g = calloc(1, sizeof *g + config->nqueues * sizeof *g->risks);
+	struct safeguard *g = tool_allocated(calloc(1, sizeof *g + config->nqueues * sizeof *g->risks));
 
-	if (g == NULL)
-		tool_fail(EX_OSERR, "cannot keep a message: out of memory");
 	*g = (struct safeguard){ config, mq, browse, unsettled, *session, .transit = { mq, unsettled } };
 	g->session.keep_trying = false;
 	for (unsigned i = 0; i < config->nqueues; i++)

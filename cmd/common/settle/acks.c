@@ -14,8 +14,7 @@ acks_add(struct acks *acks, uint64_t tag)
 {
 	if (acks->count == acks->size) {
 		acks->size = 2 * acks->size + 16;
-		if ((acks->tags = reallocarray(acks->tags, acks->size, sizeof *acks->tags)) == NULL)
-			tool_fail(EX_OSERR, "cannot acknowledge a message: out of memory");
+		acks->tags = tool_allocated(reallocarray(acks->tags, acks->size, sizeof *acks->tags));
 	}
 	if (acks->count == 0)
 		acks->deadline = rmq_now() + MAX_DELAY_MS;

@@ -22,13 +22,6 @@ struct glob {
 	int		 error;		/* PCRE2's code for what is wrong with the pattern, or 0 */
 };
 
-static void
-require_memory(bool allocated)
-{
-	if (!allocated)
-		tool_fail(EX_OSERR, "cannot match a pattern: out of memory");
-}
-
 /* Writes one byte of the pattern, which a backslash may precede, as a literal.  Returns the rest of the pattern. */
 static const char *
 convert_literal(const char *at, FILE *regex)
@@ -150,7 +143,7 @@ compile_regex(struct glob *glob, const char *regex, uint32_t options)
 	    &offset, NULL);
 
 	if (code == NULL) {
-		require_memory(error != PCRE2_ERROR_HEAP_FAILED);
+		tool_require_memory(error != PCRE2_ERROR_HEAP_FAILED);
 		glob->error = error;
 		return NULL;
 	}
@@ -166,9 +159,9 @@ compile(const char *pattern)
 	size_t len;
 	FILE *out = open_memstream(&regex, &len);
 
-	require_memory(out != NULL);
+	tool_require_memory(out != NULL);
 	convert(pattern, out);
-	require_memory(!ferror(out) && fclose(out) == 0 && regex != NULL);
+	tool_require_memory(!ferror(out) && fclose(out) == 0 && regex != NULL);
 	glob.for_bytes = compile_regex(&glob, regex, 0);
 	if (strpbrk(pattern, "?[") != NULL && rmq_utf8(rmq_bytes(pattern)))
 		glob.for_utf8 = compile_regex(&glob, regex, PCRE2_UTF | PCRE2_UCP);
@@ -194,9 +187,9 @@ find_or_compile(const char *pattern)
 		return *found;
 	glob = malloc(sizeof *glob);
 	copy = strdup(pattern);
-	require_memory(glob != NULL && copy != NULL);
+	tool_require_memory(glob != NULL && copy != NULL);
 	*glob = compile(copy);
-	require_memory(tsearch(glob, &known, compare_patterns) != NULL);
+	tool_require_memory(tsearch(glob, &known, compare_patterns) != NULL);
 	return glob;
 }
 
@@ -213,11 +206,11 @@ matches(const struct glob *glob, struct rmq_bytes text)
 	if (match == NULL) {
 		limits = pcre2_match_context_create(NULL);
 		match = pcre2_match_data_create(1, NULL);
-		require_memory(limits != NULL && match != NULL);
+		tool_require_memory(limits != NULL && match != NULL);
 		pcre2_set_match_limit(limits, UINT32_MAX);	/* each byte that a star skips can count */
 	}
 	result = pcre2_match(code, text.len > 0 ? text.data : "", text.len, 0, PCRE2_NO_UTF_CHECK, match, limits);
-	require_memory(result >= PCRE2_ERROR_NOMATCH);
+	tool_require_memory(result >= PCRE2_ERROR_NOMATCH);
 	return result != PCRE2_ERROR_NOMATCH;
 }
 

@@ -17,13 +17,6 @@ struct regexp {
 	pcre2_code	*for_bytes, *for_utf8;
 };
 
-static void
-require_memory(bool allocated)
-{
-	if (!allocated)
-		tool_fail(EX_OSERR, "cannot match a pattern: out of memory");
-}
-
 static pcre2_code *
 compile(const char *pattern, uint32_t options, const char **wrong)
 {
@@ -37,7 +30,7 @@ compile(const char *pattern, uint32_t options, const char **wrong)
 		(void)pcre2_jit_compile(code, PCRE2_JIT_COMPLETE);	/* where that fails, pcre2_match() interprets */
 		return code;
 	}
-	require_memory(error != PCRE2_ERROR_HEAP_FAILED);
+	tool_require_memory(error != PCRE2_ERROR_HEAP_FAILED);
 	pcre2_get_error_message(error, reason, sizeof reason);
 	snprintf(problem, sizeof problem, "not a valid regular expression (%s, at offset %zu)", (char *)reason, offset);
 	*wrong = problem;
@@ -50,7 +43,7 @@ regexp_compile(const char *pattern, const char **wrong)
 	struct regexp *r = calloc(1, sizeof *r);
 	const char *problem = NULL;
 
-	require_memory(r != NULL);
+	tool_require_memory(r != NULL);
 	r->for_bytes = compile(pattern, PCRE2_NEVER_UTF, &problem);
 	if (rmq_utf8(rmq_bytes(pattern)))
 		r->for_utf8 = compile(pattern, PCRE2_UTF | PCRE2_UCP | PCRE2_NEVER_BACKSLASH_C, &problem);
@@ -89,7 +82,7 @@ regexp_extract(const struct regexp *r, struct rmq_bytes text, struct rmq_bytes *
 	if (match == NULL) {
 		limits = pcre2_match_context_create(NULL);
 		match = pcre2_match_data_create(2, NULL);
-		require_memory(limits != NULL && match != NULL);
+		tool_require_memory(limits != NULL && match != NULL);
 		pcre2_set_heap_limit(limits, MAX_STACK_BYTES / 1024);
 		pcre2_jit_stack_assign(limits, NULL, pcre2_jit_stack_create(FIRST_STACK_BYTES, MAX_STACK_BYTES, NULL));
 	}

@@ -6,12 +6,6 @@
 #include "tool/tool.h"
 #include "worker/output/tag.h"
 
-[[noreturn]] static void
-fail_for_memory(void)
-{
-	tool_fail(EX_OSERR, "cannot prepare the output: out of memory");
-}
-
 /* Plain --tag is compiled as the format "{}", for which tag_format() supplies the label. */
 void
 tag_compile(struct tag *tag, const char *spec, const char *placeholder)
@@ -26,7 +20,7 @@ tag_compile(struct tag *tag, const char *spec, const char *placeholder)
 	if (format_compile_label(&tag->format, spec, placeholder, why, sizeof why))
 		return;
 	if (strcmp(why, opt_no_memory) == 0)
-		fail_for_memory();
+		tool_out_of_memory();
 	tool_usage("--tagstring=%s: %s", spec, why);
 }
 
@@ -39,14 +33,12 @@ tag_format(struct tag *tag, const struct tag_source *source, bool escape)
 	if (tag->is_label)
 		message.argument = source->label;
 	tag->text.len = 0;
-	if (!format_label(&tag->format, &message, escape, &tag->text))
-		fail_for_memory();
+	tool_require_memory(format_label(&tag->format, &message, escape, &tag->text));
 	if (tag->text.len == 0 && !rmq_buffer_add(&tag->text, "-", 1))
-		fail_for_memory();
+		tool_out_of_memory();
 	if (source->others > 0)
 		snprintf(suffix, sizeof suffix, "+%zu", source->others);
-	if (!rmq_buffer_add(&tag->text, suffix, strlen(suffix) + 1))
-		fail_for_memory();
+	tool_require_memory(rmq_buffer_add(&tag->text, suffix, strlen(suffix) + 1));
 	return tag->text.data;
 }
 

@@ -40,8 +40,7 @@ dialog_send(struct handler *h, const struct runner_request *request)
 	job->offset = duplex_end(&h->duplex);
 	job->publishes_output = request->publishes_output;
 	job->wants_reply = request->wants_reply;
-	if (!protocol_request(job->id, &request->message, &h->duplex.out))
-		tool_fail(EX_OSERR, "cannot talk to a handler: out of memory");
+	tool_require_memory(protocol_request(job->id, &request->message, &h->duplex.out));
 	TAILQ_INSERT_TAIL(&h->ahead, job, link);
 	h->in_flight++;
 	h->recalled = false;

@@ -54,8 +54,7 @@ duplex_close(struct duplex *d)
 static void
 reserve(struct rmq_buffer *buffer, size_t more)
 {
-	if (!rmq_buffer_reserve(buffer, more))
-		tool_fail(EX_OSERR, "cannot talk to a handler: out of memory");
+	tool_require_memory(rmq_buffer_reserve(buffer, more));
 }
 
 /* Drops the consumed start of a buffer once it is at least half of it, which keeps the cost of long lines linear. */

@@ -106,8 +106,7 @@ take_duration(struct rmq_bytes *rest, int64_t *ms)
 static bool
 decode_text(struct rmq_bytes rest, struct rmq_buffer *text)
 {
-	if (!rmq_buffer_add(text, rest.data, rest.len))
-		tool_fail(EX_OSERR, "cannot read an answer: out of memory");
+	tool_require_memory(rmq_buffer_add(text, rest.data, rest.len));
 	if (!take_prefix(&rest, "base64:") || rmq_base64_decode(rest, (uint8_t *)text->data, &text->len))
 		return true;
 	rmq_buffer_free(text);
