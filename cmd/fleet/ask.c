@@ -162,12 +162,6 @@ take(struct asking *a, const struct rmq_event *e)
 
 /* Rounds. */
 
-static bool
-passed(int64_t when)
-{
-	return when >= 0 && rmq_now() >= when;
-}
-
 static void
 go_on(struct asking *a)
 {
@@ -182,7 +176,7 @@ go_on(struct asking *a)
 		a->until = rmq_now() + wait_ms;
 		a->ask_failing_at = a->until - loop_earlier(wait_ms / 2, QUIET);
 	}
-	if (passed(a->ask_failing_at))
+	if (loop_passed(a->ask_failing_at))
 		ask_failing_workers(a);
 }
 
@@ -214,7 +208,7 @@ run_round(struct asking *a)
 	begin_round(a);
 	for (;;) {
 		go_on(a);
-		if (rmq_failed(a->mq) || a->stage == TURNED_DOWN || has_enough(a) || passed(a->until))
+		if (rmq_failed(a->mq) || a->stage == TURNED_DOWN || has_enough(a) || loop_passed(a->until))
 			break;
 		wait_for_more(a, loop_earlier(a->until, a->ask_failing_at));
 	}
@@ -338,12 +332,12 @@ watch(struct asking *a)
 	int64_t next = rmq_now(), every = a->what->every;
 
 	while (!hopeless(a)) {
-		next = (passed(next + every) ? rmq_now() : next) + every;	/* what was missed is not made up for */
+		next = (loop_passed(next + every) ? rmq_now() : next) + every;	/* what was missed is not made up for */
 		run_round(a);
 		if (hopeless(a))
 			break;
 		show(a);
-		while (!passed(next) && !hopeless(a))
+		while (!loop_passed(next) && !hopeless(a))
 			wait_for_more(a, next);
 	}
 }

@@ -191,30 +191,24 @@ limit_at(const struct rpc_run *run)
 	return run->deadline + (run->link.was_up ? 0 : LINK_LATE);
 }
 
-static bool
-has_passed(int64_t time)
-{
-	return time >= 0 && rmq_now() >= time;
-}
-
 static void
 check_times(struct rpc_run *run)
 {
 	const struct call *what = run->target.what;
 
-	if (has_passed(limit_at(run))) {
+	if (loop_passed(limit_at(run))) {
 		if (!requests_are_done(&run->requests))
 			snprintf(run->timeout, sizeof run->timeout, "not finished within %g s%s",
 			    (double)what->limit / 1000, rpc_awaited(run));
 		requests_stop(&run->requests, causes_status(EX_OK));
 		interrupt(run);
-	} else if (has_passed(silent_at(run, lines_options.idle_ms))) {
+	} else if (loop_passed(silent_at(run, lines_options.idle_ms))) {
 		snprintf(run->timeout, sizeof run->timeout, "no reply from %s for %g s%s", what->name,
 		    (double)lines_options.idle_ms / 1000, rpc_awaited(run));
 		if (run->requests.gapless)
 			requests_skip_overtaken(&run->requests);
 		interrupt(run);
-	} else if (has_passed(silent_at(run, run->warning_ms))) {
+	} else if (loop_passed(silent_at(run, run->warning_ms))) {
 		tool_warn("warning: no reply from %s for %d s%s; --idle-timeout limits this wait", what->name,
 		    WARNING_MS / 1000, rpc_awaited(run));
 		run->warning_ms = 0;
@@ -285,7 +279,7 @@ awaits_nothing(const struct rpc_run *run)
 static bool
 is_over(const struct rpc_run *run)
 {
-	if (has_passed(run->exit_by))
+	if (loop_passed(run->exit_by))
 		return true;
 	return requests_are_done(&run->requests) && run->queue.deleter == NULL;
 }
@@ -308,7 +302,7 @@ take_turn(struct rpc_run *run)
 	if (run->out.error != 0)
 		interrupt(run);
 	rpc_finish_requests(run, run->out.error != 0);
-	if (has_passed(rpc_mark_time(run)))
+	if (loop_passed(rpc_mark_time(run)))
 		rpc_save_mark(run);
 	rpc_send_lines(run);
 	if (awaits_nothing(run))

@@ -4,11 +4,11 @@
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include <rmq.h>
 
 #include "connect/token.h"
+#include "tool/date.h"
 
 /* A token has base64url without padding, RFC 4648 section 5.  `to' has room for `padded' bytes. */
 static void
@@ -47,13 +47,11 @@ token_end(const char *password)
 {
 	json_t *claims = claims_of(password), *exp = json_object_get(claims, "exp");
 	double end = json_is_number(exp) ? json_number_value(exp) : -1;
-	struct timespec now;
 	int64_t left;
 
 	json_decref(claims);
 	if (end < 0 || end > 1e12)
 		return -1;
-	clock_gettime(CLOCK_REALTIME, &now);
-	left = (int64_t)(end * 1000) - (now.tv_sec * INT64_C(1000) + now.tv_nsec / 1000000);
+	left = (int64_t)(end * 1000) - date_now_ms();
 	return rmq_now() + left > 0 ? rmq_now() + left : 0;
 }

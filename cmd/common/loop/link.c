@@ -7,6 +7,7 @@
 #include <rmq_tuning.h>
 
 #include "loop/link.h"
+#include "tool/hint.h"
 #include "tool/tool.h"
 
 #define REQUEUED "the broker requeued the unacknowledged messages"
@@ -27,13 +28,10 @@ say(struct link *l, const char *fmt, ...)
 static void
 warn_idle_timeout(int64_t idle_ms)
 {
-	static bool warned;
 	long long secs = (idle_ms + 500) / 1000;
 
-	if (!warned)
-		tool_warn("warning: the connection was closed twice after %lld s without traffic, probably by a "
-		    "proxy's idle timeout; --heartbeat %lld keeps it open", secs, (secs + 1) / 2);
-	warned = true;
+	WARN_ONCE("warning: the connection was closed twice after %lld s without traffic, probably by a "
+	    "proxy's idle timeout; --heartbeat %lld keeps it open", secs, (secs + 1) / 2);
 }
 
 static const char *
@@ -82,24 +80,16 @@ blocked(struct link *l, const struct rmq_event *e)
 static void
 warn_key_replaced(const struct rmq_event *e)
 {
-	static bool warned;
-
-	if (!warned)
-		tool_warn("warning: cannot keep routing key '%.*s': %.*s; consumers will see the queue's name as the "
-		    "key, and a copy that they republish can be lost if its dead-letter exchange routes by key",
-		    RMQ_TEXT(e->routing_key), RMQ_TEXT(e->text));
-	warned = true;
+	WARN_ONCE("warning: cannot keep routing key '%.*s': %.*s; consumers will see the queue's name as the "
+	    "key, and a copy that they republish can be lost if its dead-letter exchange routes by key",
+	    RMQ_TEXT(e->routing_key), RMQ_TEXT(e->text));
 }
 
 static void
 warn_key_dropped(const struct rmq_event *e)
 {
-	static bool warned;
-
-	if (!warned)
-		tool_warn("warning: a copy will be lost if its dead-letter exchange routes by key '%.*s', which it "
-		    "cannot carry: %.*s", RMQ_TEXT(e->routing_key), RMQ_TEXT(e->text));
-	warned = true;
+	WARN_ONCE("warning: a copy will be lost if its dead-letter exchange routes by key '%.*s', which it "
+	    "cannot carry: %.*s", RMQ_TEXT(e->routing_key), RMQ_TEXT(e->text));
 }
 
 const char *

@@ -7,6 +7,7 @@
 
 #include "message/name.h"
 #include "tool/encoding.h"
+#include "tool/hint.h"
 #include "tool/tool.h"
 
 static void
@@ -105,12 +106,8 @@ name_set_stripped(const struct opt *o, char *arg)
 void
 name_warn_of_list(const char *queue, const char *advice)
 {
-	static bool warned;
-
-	if (warned || strchr(queue, ',') == NULL || !tool_has_terminal())
-		return;
-	tool_warn("warning: '%s' is the name of one queue, not a list%s", queue, advice);
-	warned = true;
+	if (strchr(queue, ',') != NULL)
+		HINT_ONCE("warning: '%s' is the name of one queue, not a list%s", queue, advice);
 }
 
 const char *

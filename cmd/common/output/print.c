@@ -7,7 +7,6 @@
 #include <inttypes.h>
 #include <signal.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
 #include <rmq_tuning.h>
@@ -294,16 +293,6 @@ keep_body(struct output *out, struct rmq *mq, const struct rmq_delivery *d)
 	output_keep(out, &buffer);
 }
 
-/* Of day, in ms. */
-static int64_t
-now(void)
-{
-	struct timespec t;
-
-	clock_gettime(CLOCK_REALTIME, &t);
-	return (int64_t)t.tv_sec * 1000 + t.tv_nsec / 1000000;
-}
-
 static void
 print_time(struct output *out, int64_t ms)
 {
@@ -355,7 +344,7 @@ print_is_plain(void)
 int64_t
 print_receipt_time(void)
 {
-	return output_options.timestamps ? now() : 0;
+	return output_options.timestamps ? date_now_ms() : 0;
 }
 
 /* A tag must begin its line, so a format that ends with a value gets a missing newline. */
@@ -383,7 +372,7 @@ print_record(struct output *out, struct rmq *mq, const struct rmq_delivery *d, c
 	if (once && is_line(d->body))
 		line.body.len--;
 	if (output_options.timestamps && line.received_at == 0)
-		line.received_at = now();
+		line.received_at = date_now_ms();
 	if (output_options.timestamps && !output_options.json)
 		print_time(out, line.received_at);
 	if (format.properties || named || (format.routing && origin_may_differ(d)))

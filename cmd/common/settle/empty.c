@@ -3,6 +3,7 @@
 #include <sys/param.h>
 
 #include "settle/empty.h"
+#include "tool/hint.h"
 #include "tool/tool.h"
 
 enum {
@@ -106,11 +107,7 @@ empty_answered(struct empty *e, bool nothing)
 void
 empty_warn_unknown(const struct rmq_event *count, const char *queue)
 {
-	static bool warned;
-
-	if (!warned)
-		tool_warn("cannot tell whether queue '%s' is empty: %.*s; waiting", queue, RMQ_TEXT(count->text));
-	warned = true;
+	WARN_ONCE("cannot tell whether queue '%s' is empty: %.*s; waiting", queue, RMQ_TEXT(count->text));
 }
 
 bool

@@ -7,6 +7,7 @@
 #include <time.h>
 
 #include "tool/date.h"
+#include "tool/hint.h"
 #include "tool/tool.h"
 
 uint64_t
@@ -52,14 +53,10 @@ date_is_milliseconds(const struct rmq_date *date)
 bool
 date_parse_argument(const char *text, struct rmq_date *date)
 {
-	static bool warned;
-
 	if (!rmq_date_parse(text, date))
 		return false;
-	if (date_is_milliseconds(date) && !warned) {
-		tool_warn("warning: %s looks like milliseconds, but is taken as seconds since 1970", text);
-		warned = true;
-	}
+	if (date_is_milliseconds(date))
+		WARN_ONCE("warning: %s looks like milliseconds, but is taken as seconds since 1970", text);
 	return true;
 }
 
@@ -88,4 +85,13 @@ date_expand(uint64_t number, char text[static DATE_TEXT])
 	else
 		return false;
 	return date_is_year(strtoull(text, NULL, 10)) && rmq_date_parse(text, &date);
+}
+
+int64_t
+date_now_ms(void)
+{
+	struct timespec now;
+
+	clock_gettime(CLOCK_REALTIME, &now);
+	return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
 }

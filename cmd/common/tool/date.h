@@ -27,5 +27,6 @@ void	date_format_ms(int64_t ms, char text[static DATE_TEXT]);
  * 2026-11-23T07:00:00 and returns true.
  */
 bool	date_expand(uint64_t number, char text[static DATE_TEXT]);
+int64_t	date_now_ms(void);	/* since 1970 */
 
 #endif

@@ -13,6 +13,7 @@
 
 #include "tool/disk.h"
 #include "tool/encoding.h"
+#include "tool/hint.h"
 #include "tool/named.h"
 #include "tool/save.h"
 #include "tool/tool.h"
@@ -141,13 +142,9 @@ write_new(struct location at, const char *draft, const char *text, struct attrib
 void
 save_name(const char *path)
 {
-	static bool warned;
-
-	if (disk_sync_name(path) != DISK_FAILED || warned)
-		return;
-	tool_warn("warning: cannot sync the directory of '%s': %s; a crash may undo its changes", path,
-	    strerror(errno));
-	warned = true;
+	if (disk_sync_name(path) == DISK_FAILED)
+		WARN_ONCE("warning: cannot sync the directory of '%s': %s; a crash may undo its changes", path,
+		    strerror(errno));
 }
 
 bool

@@ -2,7 +2,6 @@
 /* See worker/retry/delayed.h. */
 #include <stdio.h>
 #include <stdlib.h>
-#include <time.h>
 
 #include <rmq_probe.h>
 
@@ -12,6 +11,7 @@
 #include "message/origin.h"
 #include "message/republish.h"
 #include "settle/duplicate.h"
+#include "tool/date.h"
 #include "tool/tool.h"
 #include "worker/retry/delayed.h"
 #include "worker/retry/policy.h"
@@ -30,10 +30,7 @@ struct delayed_item {
 int64_t
 delayed_due(int64_t delay)
 {
-	struct timespec now;
-
-	clock_gettime(CLOCK_REALTIME, &now);
-	return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000 + delay;
+	return date_now_ms() + delay;
 }
 
 static void
