@@ -8,7 +8,7 @@
 #include "order/order.h"
 #include "tool/tool.h"
 
-static opt_set set_alternate, set_any;
+static opt_set set_alternate;
 
 enum { MUST_EXIST = 1, IF_MISSING };
 
@@ -33,7 +33,7 @@ const struct opt exchange_declare_options[] = {
 	{ 0, "durable", NULL, opt_unflag, &transient, "the exchange survives a broker restart (default)" },
 	{ 0, "transient", NULL, opt_flag, &transient, "the exchange is lost when the broker restarts",
 	    .common = true },
-	{ 0, "arg", "NAME=VALUE", set_any, NULL,
+	{ 0, "arg", "NAME=VALUE", pairs_set_argument, &arguments,
 	    "any other argument; NAME:TYPE=VALUE for other types than string, number and boolean",
 	    .many = true, .common = true },
 	{ 0 }
@@ -46,13 +46,6 @@ set_alternate(const struct opt *o, char *arg)
 
 	(void)o;
 	return wrong != NULL ? wrong : pairs_add_typed(&arguments, "alternate-exchange", RMQ_STRING, arg);
-}
-
-static const char *
-set_any(const struct opt *o, char *arg)
-{
-	(void)o;
-	return pairs_add_argument(&arguments, arg);
 }
 
 /* Those that begin with "amq." are the broker's: what is missing of them nobody can create. */

@@ -19,16 +19,9 @@
 
 static struct rmq_table *table;
 
-static const char *
-set_header(const struct opt *o, char *arg)
-{
-	(void)o;
-	return pairs_add(&table, arg);
-}
-
 const struct opt exchange_route_options[] = {
 	{ .help = "For route" },
-	{ 'H', "header", "NAME=VALUE", set_header, NULL, "header of the message; a string, or NAME:TYPE=VALUE",
+	{ 'H', "header", "NAME=VALUE", pairs_set_header, &table, "header of the message; a string, or NAME:TYPE=VALUE",
 	    .many = true, .common = true },
 	{ 'r', "routing-key", .ours = "the key is the operand after the exchange" },
 	{ 'e', "exchange", .ours = "the exchange's name is an operand" },

@@ -5,7 +5,7 @@
 #include "message/consumer.h"
 #include "message/pairs.h"
 
-static opt_set set_priority, set_argument;
+static opt_set set_priority;
 
 struct rmq_table *consumer_arguments;
 
@@ -14,7 +14,7 @@ const struct opt opt_consumer[] = {
 	{ 0, "consumer-priority", "N", set_priority, NULL,
 	    "consumer priority; the broker prefers consumers with a higher number (default: 0)",
 	    .min = INT32_MIN, .max = INT32_MAX },
-	{ 0, "consume-arg", "NAME=VALUE", set_argument, NULL,
+	{ 0, "consume-arg", "NAME=VALUE", pairs_set_argument, &consumer_arguments,
 	    "argument of the subscription; NAME:TYPE=VALUE for other types than string, number and boolean",
 	    .many = true },
 	{ 0 }
@@ -30,11 +30,4 @@ set_priority(const struct opt *o, char *arg)
 
 	snprintf(text, sizeof text, "%jd", (intmax_t)n);
 	return wrong != NULL ? wrong : pairs_add_typed(&consumer_arguments, "x-priority", RMQ_INT64, text);
-}
-
-static const char *
-set_argument(const struct opt *o, char *arg)
-{
-	(void)o;
-	return pairs_add_argument(&consumer_arguments, arg);
 }

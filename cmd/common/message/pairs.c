@@ -160,3 +160,15 @@ pairs_add_argument(struct rmq_table **table, const char *spec)
 	value = value_after(spec, separator);
 	return add(table, pairs_trim(spec, separator), type_of(value), value);
 }
+
+const char *
+pairs_set_header(const struct opt *o, char *arg)
+{
+	return pairs_add(o->to, arg);
+}
+
+const char *
+pairs_set_argument(const struct opt *o, char *arg)
+{
+	return pairs_add_argument(o->to, arg);
+}

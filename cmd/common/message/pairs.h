@@ -10,10 +10,13 @@
 
 #include <rmq.h>
 
+#include "tool/opt.h"
+
 /* Into a table that is made if it is NULL, in place of one of that name.  NULL, or what is wrong. */
 const char *pairs_add(struct rmq_table **, const char *spec);
 /* The same, but numbers are numbers, true and false are booleans: brokers insist on it. */
 const char *pairs_add_argument(struct rmq_table **, const char *spec);
+opt_set	pairs_set_header, pairs_set_argument;	/* those two for an option whose `to' is a struct rmq_table ** */
 const char *pairs_add_typed(struct rmq_table **, const char *name, enum rmq_type, const char *value);
 
 /* For other grammars that accept these spellings. */
