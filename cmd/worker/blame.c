@@ -33,11 +33,9 @@ may_be_write_error(const struct task *t)
 	return action != ACTION_ACK && action != ACTION_DEAD && action != ACTION_LATER;
 }
 
-/* Whether a stop deletes a queue, with the messages that wait there.  A stop that has begun waits for no probe. */
 static enum probe_answer
-stop_loses_backlog(struct worker *w)
+has_vanishing_queue(struct worker *w, bool asks)
 {
-	bool asks = !shutdown_requested(&w->shutdown);
 	enum probe_answer all = PROBE_NO;
 
 	if (w->queues->temporary || declare_options.exclusive)
@@ -51,6 +49,19 @@ stop_loses_backlog(struct worker *w)
 			all = PROBE_PENDING;
 	}
 	return all;
+}
+
+/* Whether a stop deletes a queue, with the messages that wait there.  A stop that has begun waits for no probe. */
+static enum probe_answer
+stop_loses_backlog(struct worker *w)
+{
+	return has_vanishing_queue(w, !shutdown_requested(&w->shutdown));
+}
+
+bool
+blame_stop_deletes_queue(struct worker *w)
+{
+	return has_vanishing_queue(w, false) == PROBE_YES;
 }
 
 static enum blame
@@ -83,7 +94,7 @@ blame_descriptor(struct worker *w, const struct task *t, int fd)
 		return BLAME_JOB;
 	}
 	WARN_ONCE("cannot write standard %s: %s; %s%s", stream, cause, loses == PROBE_YES ?
-	    "stopping, which can delete the queue with its messages" : "requeuing the job and stopping",
+	    PRINTER_DELETING_STOP : "requeuing the job and stopping",
 	    is_terminal ? "; start the worker with nohup" : "");
 	shutdown_request(&w->shutdown, SHUTDOWN_ERROR, EX_IOERR);
 	return BLAME_WORKER;

@@ -22,5 +22,6 @@ enum blame {
 
 /* Call for a job that has ended. */
 enum blame blame_output(struct worker *w, const struct task *t);
+bool	blame_stop_deletes_queue(struct worker *w);	/* as far as that is known without a probe */
 
 #endif

@@ -327,3 +327,11 @@ print(n)'
 		grep -q 'stopping, which can delete the queue with its messages$' w.err
 	done
 }
+
+@test "without a reader, --tag and --collect do not claim to requeue into a queue that goes with the worker" {
+	for option in --tag --collect; do
+		run -141 without_reader "--exclusive $option echo ok >&7"
+		[[ $output == *'its reader has exited; stopping, which can delete the queue with its messages' ]]
+		await 10 bash -c "! queue stat $queue"
+	done
+}

@@ -258,10 +258,11 @@ static void
 report_no_reader(const struct printer *p)
 {
 	bool has_jobs = !TAILQ_EMPTY(&p->running) || !TAILQ_EMPTY(&p->ended);
+	const char *usual = has_jobs ? "requeuing the job and stopping" : "stopping";
 
 	if (p->config.mode != PRINT_CHAT)
-		tool_warn("cannot write standard output: its reader has exited; %sstopping",
-		    has_jobs ? "requeuing the job and " : "");
+		tool_warn("cannot write standard output: its reader has exited; %s",
+		    p->stop_deletes_queue ? PRINTER_DELETING_STOP : usual);
 }
 
 static void

@@ -19,6 +19,8 @@
 #include "worker/control/shutdown.h"
 #include "worker/output/pipes.h"
 
+#define PRINTER_DELETING_STOP "stopping, which can delete the queue with its messages"
+
 enum printer_mode {
 	PRINT_NOTHING,	/* the worker leaves its standard output to the commands */
 	PRINT_CHAT,	/* the status lines of a worker without a command */
@@ -43,6 +45,7 @@ struct printer {
 	struct pipes	 pipes;
 	struct printouts running, ended;	/* `ended' is in the order of the jobs' ends */
 	uint64_t	 last_cookie;
+	bool		 stop_deletes_queue;	/* set by the caller, as far as it knows */
 	bool		 failed;	/* an error of `out' has been handled */
 };
 
