@@ -114,13 +114,24 @@ origin_is_direct(const struct origin *o)
 	return o->exchange.len == 0 && rmq_bytes_equal(o->routing_key, o->queue);
 }
 
+static bool
+is_dead_job(const struct origin *noted, const char *source, const struct rmq_table *headers)
+{
+	struct rmq_bytes exchange, key, queue;
+
+	if (retry_name_is_dead(rmq_bytes(source), &noted->queue))
+		return true;
+	return rmq_table_has(headers, "x-dead-reason") && !rmq_bytes_equal(noted->queue, rmq_bytes(source)) &&
+	    !rmq_table_death(headers, &exchange, &key, &queue);
+}
+
 enum origin_kind
 origin_find(struct origin *o, const struct origin_question *q, const struct rmq_table *headers)
 {
 	*o = (struct origin){ 0 };
 	if (headers == NULL)
 		return ORIGIN_UNKNOWN;
-	if (read_noted(o, headers, rmq_table_string) && retry_name_is_dead(rmq_bytes(q->source), &o->queue))
+	if (read_noted(o, headers, rmq_table_string) && is_dead_job(o, q->source, headers))
 		return ORIGIN_WORKER;
 	o->moved = false;
 	if (!rmq_table_death(headers, &o->exchange, &o->routing_key, &o->queue))

@@ -2,7 +2,8 @@
 /*
  * origin - where a dead letter came from, as its headers say
  *
- * A worker writes it into what goes to QUEUE.dead, and there it is believed.
+ * A worker writes it into its dead letters.  That is believed in QUEUE.dead, and
+ * in any other queue if the message has x-dead-reason and has not died since.
  * Else the broker's history counts, from the first death on; where it may have
  * begun with a publisher's lines, only as far as the last death agrees.
  */
