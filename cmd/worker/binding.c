@@ -30,8 +30,8 @@ const struct opt opt_binding[] = {
 static void
 check_temporary(void)
 {
-	static const char *const lasting[] = { "setup", "attempts", "delays", "hold", "retry-type", "once",
-	    "queue-type" };
+	static const char *const lasting[] = { "setup", "attempts", "delays", "hold", "retry-type", "dead-letter",
+	    "once", "queue-type" };
 	const struct opt *const groups[] = { opt_policy, opt_turns, opt_declare_tap, NULL };
 
 	if (limit_options.until_empty || limit_options.until_done)

@@ -6,8 +6,8 @@
 
 enum { SAMPLE_MS = 2000, CONNECT_MS = 700 };	/* the second limit is all that a firewall costs */
 
-static bool
-open_api(const struct worker *w, int64_t end)
+bool
+stranded_open_api(const struct worker *w, int64_t end)
 {
 	struct rmq_config config = *w->config;
 
@@ -44,7 +44,7 @@ stranded_sample(struct worker *w)
 	QUEUES_FOREACH(q, w) {
 		if (!copies_name_quorum_queue(&q->copies, 0, name))
 			continue;
-		if (!open_api(w, end))
+		if (!stranded_open_api(w, end))
 			return;
 		count = count_stranded(&q->copies);
 		job_hide_descriptors();	/* libcurl keeps sockets open, which later jobs would inherit */

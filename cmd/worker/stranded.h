@@ -15,5 +15,7 @@
  * blocks for up to two seconds, so call it only while the worker is idle.
  */
 void	stranded_sample(struct worker *w);
+/* Prepares for optional requests, which end at the time `end'.  False if the API cannot be used. */
+bool	stranded_open_api(const struct worker *w, int64_t end);
 
 #endif

@@ -287,7 +287,7 @@ class Generator:
                          ordered=not self.queue.quorum)
 
     def denied_copy(self):
-        """The worker stops with 77 if it could see the dead-letter queue, and otherwise retries without end."""
+        """The worker stops with 77 when the copy of a failed job is denied."""
         mode = self.pick("--order-by header:k", "-P4 --order-by header:k", "", "-P4")
         resident = self.pick("", self.newer("--resident"))
         command = words(AS_READER, journal_setting(mode), "worker -q $q -W 1.5 --delays 50ms", self.limit, mode,

@@ -59,6 +59,12 @@ on_node() { # N PROGRAM ARG...
 		--forward-lines downstream -- sh -c 'awk 1 | tee -a runs'
 	on_node 2 work-publish -q upstream before
 	on_node 2 queue wait --messages 1 downstream
+	on_node 2 queue declare --queue-type=classic rejected
+	on_node 1 queue declare --dead-letter-exchange= --dead-letter-routing-key=rejected failing
+	on_node 1 work-publish -q failing bad
+	spawn rejecter "$cluster" enter worker -u "$("$cluster" url 2)" -q failing --dead-letter=broker --attempts 2 \
+		--delays 10m -- false
+	await_log 'trying again in 600 s' rejecter.err
 	mkfifo lines
 	spawn sender "$cluster" enter sh -c 'exec send -u "$0" --retry-time 10m -l -q running <lines' \
 		"$("$cluster" url 2)"
@@ -83,6 +89,7 @@ on_node() { # N PROGRAM ARG...
 	[ "$(<runs)" = $'before\nduring' ]
 	[ "$(on_node 2 receive -q downstream --until-empty | uniq)" = $'before\nduring' ]
 	[ "$(cat worker.out)" = job ]
+	[ "$(on_node 2 receive -q rejected -c 1 -W 60)" = bad ]
 	[ "$(on_node 2 queue stat -W 60 backlog)" = 'backlog 100 0' ]
 }
 

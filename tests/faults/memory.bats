@@ -116,6 +116,14 @@ refuse() { # OPTION... -- COMMAND
 	refuse -o 1 -- worker -q from -c 1 -- true
 }
 
+@test "worker --dead-letter=broker: a failed job stays, or is dead-lettered" {
+	declare_queue rejected
+	queue declare rejecting --dead-letter-exchange= --dead-letter-routing-key rejected
+	seq 700 | work-publish -q rejecting -l
+	refuse -o 1 -- worker -q rejecting --dead-letter=broker --attempts 1 --max-jobs 1 -- false
+	await 10 holds 700 rejecting rejected
+}
+
 @test "worker --forward-lines: a job is acknowledged only with its whole output" {
 	declare_queue forwarded
 	seq 700 | work-publish -q staged -l -H a=b

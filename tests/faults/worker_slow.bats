@@ -113,6 +113,16 @@ done_once() { # JOBS LINES
 	[ "$(depth later)" -eq 0 ]
 }
 
+@test "with --dead-letter=broker, a delay beyond the consumer timeout keeps the attempts, and ends in a dead letter" {
+	need_control ctl
+	be_impatient 1000 500
+	worker --setup -q held --attempts 1
+	publish_pika "" held task
+	spawn w worker -q held --dead-letter=broker --attempts 2 --delays 1h sh -c 'echo "$AMQP_ATTEMPT" >>log; false'
+	await_depth 40 1 held.dead
+	[ "$(paste -s -d ' ' log)" = "1 2" ]
+}
+
 @test "messages that take too long twice go to the dead" {
 	need_control ctl
 	be_impatient 8000 500 # both jobs are blamed only if they start within a tenth of this time

@@ -232,6 +232,14 @@ load day
 	end_day
 }
 
+@test "dead letters left to the broker" {
+	worker --setup -q "$queue" --attempts 1
+	begin_day
+	start_worker a --dead-letter=broker
+	{ echo job:fails-once && bodies job 4 0.8; } | submit -q "$queue"
+	end_day
+}
+
 @test "delay cascade, quorum" {
 	/usr/bin/python3 "$tests/helpers/frameworks.py" nservicebus "$queue" quorum
 	begin_day

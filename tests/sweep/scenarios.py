@@ -106,6 +106,11 @@ SCENARIOS = {
     "worker": Scenario(f"{WORKER} --attempts 1 --joblog joblog ./job", queued=True, stopped=1, signals=ALL),
     "attempts": Scenario(f"{WORKER} --attempts 2 --delays 1s --hold 0 ./failing-job", queued=True, done=(0, 1),
                          stopped=1, fails="m2", ordered=False),
+    "dead-letter": Scenario(f"{WORKER} --dead-letter=broker --attempts 2 --delays 10ms ./failing-job", done=(0, 1),
+                            stopped=1, fails="m2", ordered=False, before="""
+                            queue delete $LIMITS --management-url none $Q
+                            worker $LIMITS --setup -q $Q --queue-type classic --attempts 1
+                            send $LIMITS -q $Q -l -f in"""),
     "job-timeout": Scenario(f"{WORKER} --attempts 9 --delays 1s --job-timeout 1 ./hanging-job", queued=True, stopped=1,
                             ordered=False, errors=False),
     "forward": Scenario(f"{WORKER} --attempts 1 --forward $Q.out cat", "$Q.out", queued=True, stopped=1),

@@ -26,6 +26,14 @@ declare_full() { # NAME PATTERN
 
 lines_for() { seq "$2" | sed "s/^/$1:/"; } # KEY COUNT
 
+@test "a worker holds a failed job until the full queue of --dead-letter has room" {
+	declare_full dead unused
+	send -q "$x" job
+	spawn w worker -q "$x" --attempts 1 --dead-letter "queue:$x.dead" false
+	await_log 'rejects messages, and may be full' w.err
+	[ "$(receive -q "$x.dead" -c 2 -W 60 | xargs)" = 'first job' ]
+}
+
 # bats test_tags=timing
 @test "a full queue does not multiply the messages of the other queues" {
 	declare_full stuck '#'

@@ -112,9 +112,9 @@ spawn_sender() { # COMMAND...
 	spawn w worker --keep-trying -u "$url" -q "$queue" --attempts 1 grep good
 	await_consumers 10 1 "$queue"
 	manage_user change_password "rmq-test-$queue" other
-	put bad good
-	await_log good w.out
-	await_log 'restart the worker with the new password' w.err
+	put bad
+	expect_status 77 w
+	await_depth 60 1 "$queue"
 	run -1 grep -e recovered -e 'still trying' w.err
 }
 

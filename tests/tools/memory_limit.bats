@@ -92,6 +92,12 @@ expect_read_ahead() { # LEAST_MIB MOST_MIB ARG...
 	[ "$(grep memory work.err)" = "worker: $warning, or lower --prefetch" ]
 }
 
+@test "a worker warns of the failed messages that it holds for --dead-letter=broker" {
+	send_bodies 30 100000 -q "$q"
+	spawn work bash -c 'ulimit -m 4096; exec worker "$@"' - -q "$q" --dead-letter=broker --delays 1m --until-done false
+	await_log 'memory limit' work.err
+}
+
 @test "a resident worker warns of its prefetched messages" {
 	send_bodies 30 100000 -q "$q"
 	spawn work bash -c 'ulimit -m 4096; exec worker "$@"' - -q "$q" -p 30 --resident sh -c 'exec cat >/dev/null'

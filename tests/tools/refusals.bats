@@ -243,6 +243,17 @@ check_table() {
 	END
 }
 
+@test "a worker refuses to start if its failed jobs would run for ever" {
+	check_table <<-'END'
+		given holding job
+		slip 67 worker -q A -c 1 --attempts 1 --dead-letter queue:$q cat :: cannot limit the attempts of jobs :: A: job
+		slip 64 worker -q A -c 1 --attempts 1 --dead-letter queue:A cat :: names the work queue :: A: job
+		like worker -q A -c 1 --attempts 1 --dead-letter queue:B cat :: job
+		slip 64 worker -q A -c 1 --dead-letter broker cat :: give --attempts 1, or use :: A: job
+		remedy worker -q A -c 1 --dead-letter broker --attempts 1 --management-url none cat :: job
+	END
+}
+
 @test "a worker refuses a command that would acknowledge its jobs undone" {
 	check_table <<-'END'
 		given holding a.txt && mkdir out && touch a.txt out/a.txt out/b.txt

@@ -46,7 +46,8 @@ load ../broker
 		receive -F json|--format=json would print only that text; use %s for the body, or -J for JSON
 		worker --concurrency=4 true|unknown option --concurrency: use --jobs
 		worker --retries=4 true|unknown option --retries: use --attempts, which also counts the first run
-		worker --dlq=a true|unknown option --dlq: with --attempts N, failed jobs always go to QUEUE.dead
+		worker --dlq=a true|unknown option --dlq: use --dead-letter=queue:NAME
+		worker --dead-letter=a true|must be broker or queue:NAME
 		queue declare --ttl=5 a|unknown option --ttl: use --message-ttl with a unit, as in --message-ttl 60s
 		queue declare --dlx=a b|unknown option --dlx: use --dead-letter-exchange
 		send --arg n:bool=2 x|'2' is neither true nor false

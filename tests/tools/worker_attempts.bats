@@ -12,6 +12,7 @@ setup() {
 	cd "$BATS_TEST_TMPDIR" || return
 	queue=attempts_$BATS_TEST_NUMBER
 	unlimited='worker: warning: failed messages return to their queue without limit'
+	refused='worker: cannot limit the attempts of jobs' other='--dead-letter=broker needs no other queue)'
 }
 
 teardown() {
@@ -81,43 +82,71 @@ teardown() {
 	[[ $output == *'counts each requeue'* ]]
 }
 
-@test "a worker that may not declare warns at its start" {
-	declare_queue "$queue"
+@test "a worker that may not declare is refused before its first job, and runs after --setup" {
+	put job
 	for how in passive none; do
-		run -0 worker -q "$queue" --attempts 2 --declare=$how --until-empty true
-		[[ $output == "$unlimited: cannot find queue '$queue.dead': "*" (worker --setup with the same options declares retry queues)" ]]
+		run -67 worker -q "$queue" --attempts 2 --declare=$how --until-empty touch ran
+		[[ $output == "$refused: cannot find queue '$queue.dead': "*" (worker --setup with the same options declares retry queues; $other" ]]
 	done
-	run -0 worker -q "$queue.exclusive" -x --attempts 2 --idle-timeout 0.1 true
-	[[ $output == *"$unlimited: "*" (--attempts needs a shorter name, and a queue that is not exclusive)" ]]
+	run -67 worker -q "$queue.exclusive" -x --attempts 2 -W 60 true
+	[[ $output == *"$refused: "*" (--attempts needs a shorter name, and a queue that is not exclusive; $other" ]]
 	run ! depth "$queue.dead"
 	run ! depth "$queue.exclusive.dead"
+	[ ! -e ran ]
+	worker -q "$queue" --attempts 2 --declare=passive --setup
+	run -0 worker -q "$queue" --attempts 2 --declare=passive --until-empty cat
+	[ "$output" = job ]
+}
+
+@test "a worker whose --exit-map retries nothing needs no queue for --attempts" {
+	put job
+	run -0 worker -q "$queue" --attempts 2 --declare=passive --exit-map=strict -c 1 cat
+	[ "$output" = job ]
 }
 
 # bats test_tags=slow
-@test "a worker that lacks a permission for its retry queues warns at its start" {
+@test "a worker that lacks a permission for its retry queues is refused at its start" {
 	need_control ctl
 	declare_queue "$queue"
 	add_guest "rmq-test-$queue" '' '.*' '.*'
-	AMQP_URL=$guest_url run -0 worker -q "$queue" --attempts 2 --until-empty true
-	[[ $output == "$unlimited: "*"access to queue '$queue.dead'"*"(grant the configure and read permissions on '$queue.dead' and the retry queues)" ]]
+	AMQP_URL=$guest_url run -77 worker -q "$queue" --attempts 2 --until-empty true
+	[[ $output == "$refused: "*"access to queue '$queue.dead'"*"run worker --setup with the same options; $other" ]]
 	permit "rmq-test-$queue" "^$queue" "^$queue" "^$queue"
-	AMQP_URL=$guest_url run -0 worker -q "$queue" --attempts 2 --until-empty true
-	[ "$output" = "$unlimited: this user may not publish their copies (grant the write permission on amq.default)" ]
+	AMQP_URL=$guest_url run -77 worker -q "$queue" --attempts 2 --until-empty true
+	[ "$output" = "$refused: this user may not publish their copies (grant the write permission on amq.default; $other" ]
 	run ! depth "$queue.dead"
 }
 
-# bats test_tags=slow
-@test "a user who may use only the work queue learns the missing permission, which is enough" {
-	local job=(--attempts 2 --delays 1h -c 1 false)
+# Since RabbitMQ 4.2.6 this user may not look for the queues, so only a returned copy shows that they are missing.
+# bats test_tags=slow,oldbroker
+@test "a user who may use only the work queue is stopped, or with --keep-trying waits for --setup" {
+	local options=(-q "$queue" --attempts 2 --delays 1h)
 	need_control ctl
 	put job
-	add_guest "rmq-test-$queue" "^$queue\$" '.*' "^$queue\$"
-	run -1 on_terminal "worker -u $guest_url -q $queue ${job[*]}"
-	[[ $output == *"(grant the configure and read permissions on '$queue.dead' and the retry queues)"* ]]
-	[[ $output != *--setup* ]]
-	permit "rmq-test-$queue" "^$queue" '.*' "^$queue"
-	run -1 worker -u "$guest_url" -q "$queue" "${job[@]}"
-	await_depth 10 1 "$queue.retry.1h"
+	add_guest "rmq-test-$queue" "^$queue\$" '^amq\.default$' "^$queue\$"
+	run worker -u "$guest_url" "${options[@]}" -W 60 false
+	! can_delay || [ "$status" = 67 ]
+	[[ $status == 77 || ($status == 67 && $output == *'requeuing the job and stopping') ]]
+	[[ $output == *"$refused: "*"run worker --setup with the same options; $other"* ]]
+	await_depth 10 1 "$queue"
+	spawn w worker -u "$guest_url" "${options[@]}" --keep-trying false
+	await_log "^$refused: .*; still trying$" w.err
+	worker --setup "${options[@]}"
+	await_depth 60 1 "$queue.retry.1h"
+}
+
+# bats test_tags=slow
+@test "without these options, a user who may not look goes on, and learns what limits the attempts" {
+	need_control ctl
+	can_delay || skip "this broker may let everybody look"
+	put job
+	add_guest "rmq-test-$queue" "^$queue\$" '^amq\.default$' "^$queue\$"
+	spawn w worker -u "$guest_url" -q "$queue" sh -c 'exit 65'
+	await_log "(grant the configure and read permissions on '$queue.dead' and the retry queues, and give --attempts)$" w.err
+	end_spawned
+	permit "rmq-test-$queue" "^$queue" '^amq\.default$' "^$queue"
+	run -1 worker -u "$guest_url" -q "$queue" --attempts 1 -c 1 false
+	await_depth 10 1 "$queue.dead"
 }
 
 @test "a worker without these options declares nothing, and names --attempts" {

@@ -20,20 +20,21 @@ teardown() { teardown_case; }
 	await_depth 10 1 "$queue.dead"
 
 	send -q "$queue-plain" job
-	AMQP_URL=$url run -0 worker -q "$queue-plain" --attempts 1 --until-empty sh -c '! mkdir once'
-	[[ $output == *"failed messages return to their queue without limit"* ]]
+	AMQP_URL=$url run worker -q "$queue-plain" --attempts 1 --until-empty false
+	[[ $status == [67]7 && $output == *"cannot limit the attempts of jobs"* ]]
+	await_depth 10 1 "$queue-plain"
 	[[ $output == *"there is no queue '$queue-plain.dead'"* || $output == *"cannot declare queue '$queue-plain.dead'"* ]]
 	delete_guest "rmq-test-$queue"
 }
 
-@test "a user who may not publish is warned and goes on, although QUEUE.dead exists" {
+@test "a user who may not publish is refused, although QUEUE.dead exists" {
 	need_control ctl
 	worker -q "$queue" --attempts 1 --retry-type classic --idle-timeout 0.1 true
 	add_guest "rmq-test-$queue" "^$queue" "^$queue" "^$queue"
 	put job
-	run -0 worker -u "$guest_url" -q "$queue" --delays 100ms --hold 0 --until-done -W 60 sh -c '! mkdir once 2>/dev/null'
-	grep "$unlimited.*(grant the write permission on amq.default)$" <<<"$output"
-	[ "$(depth "$queue")" = 0 ]
+	run -77 worker -u "$guest_url" -q "$queue" --delays 100ms --hold 0 --until-done -W 60 true
+	[[ $output == *'(grant the write permission on amq.default; '* ]]
+	[ "$(depth "$queue")" = 1 ]
 }
 
 @test "where somebody else has set up all queues, a denied copy is 77 and the job stays" {
@@ -61,7 +62,7 @@ teardown() { teardown_case; }
 	put 1
 	add_guest "rmq-test-$queue" '' '' "^$queue\$"
 	spawn w worker -u "$guest_url" -q "$queue" --attempts 1 false
-	await_log "user 'rmq-test-$queue' needs write permission on amq.default to retry jobs$" w.err
-	await 10 eval 'gone "$w_pid" || grep -q "without limit" w.err'
+	await_log "user 'rmq-test-$queue' needs write permission on amq.default to retry jobs (--dead-letter=broker needs none)$" w.err
+	expect_status 77 w
 	run -1 grep -e --setup w.err
 }

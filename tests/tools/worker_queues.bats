@@ -87,14 +87,16 @@ has_lines() { # N FILE
 }
 
 @test "a queue whose failed messages have places, and one whose have none" {
-	worker --setup -q "$a" --attempts 1
+	worker --setup -q "$a"
 	queue=$a put bad
 	queue=$b put worse
-	spawn w worker -q "$a" -q "$b" --attempts 1 --declare=passive false
+	run -67 worker -q "$a" -q "$b" --attempts 1 --declare=passive false
+	[[ $output == "worker: cannot limit the attempts of jobs: cannot find queue '$b.dead'"* ]]
+	spawn w worker -q "$a" -q "$b" --declare=passive sh -c 'exit 65'
 	await_log "; it goes to '$a.dead'$" w.err
 	await_log "; it goes back to its queue in 1 s$" w.err
 	await_log "warning: failed messages return to their queue without limit: cannot find queue '$b.dead'" w.err
-	await_log "(worker --setup with the same options declares retry queues)$" w.err
+	await_log "(give --attempts to move them to a dead-letter queue)$" w.err
 	await_depth 10 1 "$a.dead"
 	kill -TERM "$w_pid"
 	expect_status 0 w

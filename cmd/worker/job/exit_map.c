@@ -82,3 +82,12 @@ exit_map_requeues(void)
 	return memchr(map, ACTION_REJECT_REQUEUE, sizeof map) != NULL ||
 	    memchr(map, ACTION_NACK_REQUEUE, sizeof map) != NULL;
 }
+
+bool
+exit_map_retries(void)
+{
+	for (int status = 1; status <= UINT8_MAX; status++)
+		if (exit_map_action((struct result){ .kind = RESULT_EXITED, .code = status }) <= ACTION_LATER)
+			return true;
+	return false;
+}

@@ -29,5 +29,6 @@ enum exit_action {
 opt_set	exit_map_set;
 enum exit_action exit_map_action(struct result result);
 bool	exit_map_requeues(void);	/* for any status */
+bool	exit_map_retries(void);	/* some status follows the retry policy */
 
 #endif

@@ -5,6 +5,8 @@
  * The worker's own session looks them up before it subscribes, when a refusal
  * requeues nothing.  With --attempts or --delays, it then declares those that
  * are missing.  The outbox connects when the first copy is to be sent.
+ *
+ * With --dead-letter=broker the state is COPIES_ON, as attempts count, but there is no queue and no outbox.
  */
 #ifndef COPIES_H
 #define COPIES_H
@@ -46,6 +48,7 @@ struct retry_copies {
 	const char		*queue;
 	bool			 classic;	/* the delays have QUEUE.delay.* queues */
 	bool			 assumed;	/* this user may not look: the first copy shows whether they exist */
+	bool			 dead_assumed;	/* likewise, for the queue of --dead-letter alone */
 	char			 missing[512];	/* COPIES_OFF: why */
 	bool			 denied;	/* copies failed for lack of permission */
 	bool			 login_refused;	/* on the connection for copies */
@@ -66,6 +69,11 @@ void	copies_look(struct retry_copies *c, struct rmq *mq, const struct rmq_config
 void	copies_do_without(struct retry_copies *c, const struct rmq_config *config, const char *queue);	/* instead */
 void	copies_answered(struct retry_copies *c, struct rmq *mq, const struct rmq_event *e);	/* for every answer */
 bool	copies_provide(struct retry_copies *c, struct rmq *mq);	/* at every turn; true: a declaration has ended */
+/* The exit status if the worker was told to count attempts, and cannot until somebody intervenes; else 0. */
+int	copies_refusal(const struct retry_copies *c);
+void	copies_warn_refusal(const struct retry_copies *c, const char *ending);
+void	copies_look_again(struct retry_copies *c, struct rmq *mq);	/* after a refusal */
+enum probe_answer copies_dead_route(const struct retry_copies *c);	/* do the queue's dead letters join ours? */
 const char *copies_remedy(const struct retry_copies *c);	/* for COPIES_OFF */
 void	copies_warn_off(struct retry_copies *c);	/* once, if that is the state */
 /* Once, if the task's queue has a delivery limit that leads nowhere known.  `counts': this requeue uses it up. */

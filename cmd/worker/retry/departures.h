@@ -16,7 +16,7 @@ RB_HEAD(departure_set, departure);
 /* Other files only read this, apart from setting `alone' at the start. */
 struct departures {
 	int64_t	 dead;		/* jobs that were moved to QUEUE.dead */
-	int64_t	 rejected;	/* jobs that were rejected because of --exit-map */
+	int64_t	 rejected;	/* jobs that were rejected because of --exit-map or --dead-letter */
 	int64_t	 error_replies;
 	int64_t	 due_at;	/* when the last expected retry is due */
 	int64_t	 own_due_at;	/* when the last retry that this worker itself has sent is due */

@@ -17,7 +17,7 @@
 
 enum { FIRST_PAUSE = 1000, LONGEST_PAUSE = 60 * 1000 };	/* ms */
 
-static opt_set set_delays, set_health_check;
+static opt_set set_dead_letter, set_delays, set_health_check;
 
 struct policy_options policy_options = {
 	.attempts = 6,
@@ -36,6 +36,8 @@ const struct opt opt_policy[] = {
 	{ 0, "attempts", "N", opt_number, &policy_options.attempts,
 	    "runs before a job goes to QUEUE.dead (default: no limit; 6 with retry queues)",
 	    .min = 1, .max = POLICY_ATTEMPTS_MAX, .common = true },
+	{ 0, "dead-letter", "WHERE", set_dead_letter, &policy_options.dead_queue,
+	    "instead of QUEUE.dead: queue:NAME, which must exist, or broker, for the queue's dead-letter exchange" },
 	{ 0, "delays", "LIST", set_delays, policy_options.delays,
 	    "pauses between attempts; declares the retry queues (default: 1s,3s,5s,30s,5m)" },
 	{ 0, "hold", "SECS", opt_seconds, &policy_options.hold,
@@ -62,9 +64,23 @@ const struct opt opt_policy[] = {
 	{ 0, "retries", .ours = "use --attempts, which also counts the first run" },
 	{ 0, "retry-delay", "LIST", set_delays, policy_options.delays, .needs_unit = true },
 	{ 0, "backoff", .ours = "use --delays" },
-	{ 0, "dlq|dead-letter-queue", .ours = "with --attempts N, failed jobs always go to QUEUE.dead" },
+	{ 0, "dlq|dead-letter-queue", .ours = "use --dead-letter=queue:NAME" },
 	{ 0 }
 };
+
+static const char *
+set_dead_letter(const struct opt *o, char *arg)
+{
+	static const char prefix[] = "queue:";
+	const size_t len = strlen(prefix);
+
+	policy_options.dead_queue = NULL;
+	policy_options.dead_letter = strcmp(arg, "broker") == 0 ? DEAD_BROKER : DEAD_NAMED_QUEUE;
+	if (policy_rejects())
+		return NULL;
+	return strncmp(arg, prefix, len) == 0 && arg[len] != '\0' ? name_set(o, arg + len) :
+	    "must be broker or queue:NAME";
+}
 
 static const char *
 add_delay(char *word)
@@ -133,10 +149,37 @@ is_given(const char *name)
 	return opt_is_given(opt_find(groups, name, strlen(name)));
 }
 
+void
+policy_check(bool counts_jobs)
+{
+	if (!policy_rejects())
+		return;
+	if (policy_options.setup || is_given("hold") || is_given("retry-type"))
+		tool_usage("--dead-letter=broker uses no other queue, so it excludes --setup, --hold and --retry-type");
+	if (counts_jobs && policy_options.attempts > 1)
+		tool_usage("--dead-letter=broker forgets a job's attempts when --count or --max-jobs ends the worker; "
+		    "give --attempts 1, or use --dead-letter=queue:NAME");
+	policy_options.hold = INT64_MAX;
+}
+
 bool
 policy_wants_queues(void)
 {
-	return is_given("attempts") || is_given("delays");
+	return is_given("attempts") || is_given("delays") || policy_options.dead_letter != DEAD_OWN_QUEUE;
+}
+
+bool
+policy_rejects(void)
+{
+	return policy_options.dead_letter == DEAD_BROKER;
+}
+
+bool
+policy_dead_name(const char *queue, char name[POLICY_NAME])
+{
+	if (policy_options.dead_queue == NULL)
+		return retry_name(queue, POLICY_DEAD, false, name);
+	return strlcpy(name, policy_options.dead_queue, POLICY_NAME) < POLICY_NAME;
 }
 
 bool

@@ -6,7 +6,7 @@
  * second, and the last one again and again.  Short ones are spent in the
  * worker, for longer ones the message goes to a queue of its own for each
  * delay, QUEUE.retry.5s, which gives it back to QUEUE when the time is over.
- * After the last attempt it goes to QUEUE.dead.  With --retry-type=native the
+ * After the last attempt it goes to QUEUE.dead, or where --dead-letter says.  With --retry-type=native the
  * message is rejected, and QUEUE itself keeps it from being delivered again for
  * a while: the first delay times the number of failures, the last delay at most.
  * https://www.rabbitmq.com/docs/quorum-queues#delayed-retry
@@ -40,6 +40,7 @@ extern const struct opt opt_policy[];
 
 enum { ON_LOST_FINISH, ON_LOST_KILL };
 enum { RETRY_DEFAULT = -1, RETRY_QUORUM, RETRY_CLASSIC, RETRY_NATIVE };	/* the default follows existing queues */
+enum dead_letter { DEAD_OWN_QUEUE, DEAD_NAMED_QUEUE, DEAD_BROKER };
 
 struct policy_options {
 	int64_t	 attempts;
@@ -51,11 +52,17 @@ struct policy_options {
 	char	*health_check;			/* NULL: none */
 	int	 on_lost;
 	int	 retry_type;			/* who delays failed messages */
+	enum dead_letter dead_letter;
+	const char *dead_queue;			/* of DEAD_NAMED_QUEUE; else NULL */
 	bool	 setup;
 };
 extern struct policy_options policy_options;
 
-bool	policy_wants_queues(void);	/* --attempts or --delays is given, so the worker declares them */
+void	policy_check(bool counts_jobs);	/* exits with 64 at a conflict; `counts_jobs': --count or --max-jobs */
+/* --attempts, --delays or --dead-letter is given, so the worker must count attempts, and declares what that needs. */
+bool	policy_wants_queues(void);
+bool	policy_rejects(void);	/* --dead-letter=broker */
+bool	policy_dead_name(const char *queue, char name[POLICY_NAME]);	/* as retry_name() */
 bool	policy_is_given(void);	/* by an option that needs retry queues */
 /* The pause after this attempt, the first is 1; POLICY_DEAD: it was the last. */
 int64_t	policy_delay(unsigned attempt);
@@ -77,6 +84,7 @@ struct policy_entry {
 	uint64_t	 message;
 	unsigned	 backoffs, overdue;	/* how often it had policy_backoff(), and a consumer timeout */
 	unsigned	 rejected_attempt, excuses;
+	unsigned	 attempts, postponements;	/* used so far; only with --dead-letter=broker */
 	int64_t		 failed_at, offered_at, delayed_until;
 };
 

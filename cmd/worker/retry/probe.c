@@ -63,7 +63,7 @@ answer(struct probe *p, int count, bool agreed)
 		[PROBE_SINGLE_ACTIVE] = argument_is(p, "x-single-active-consumer", "true"),
 		[PROBE_DEAD_EXCHANGE] = rmq_table_has(p->arguments, EXCHANGE),
 		[PROBE_FIXED_KEY] = rmq_table_has(p->arguments, KEY),
-		[PROBE_DEAD_ROUTE] = retry_name(p->queue.name, POLICY_DEAD, false, dead) &&
+		[PROBE_DEAD_ROUTE] = policy_dead_name(p->queue.name, dead) &&
 		    argument_is(p, EXCHANGE, "") && argument_is(p, KEY, dead),
 	};
 

@@ -17,7 +17,7 @@ enum probe_question {
 	PROBE_SINGLE_ACTIVE,
 	PROBE_DEAD_EXCHANGE,	/* whether the queue has an x-dead-letter-exchange */
 	PROBE_FIXED_KEY,	/* whether the queue has an x-dead-letter-routing-key */
-	PROBE_DEAD_ROUTE,	/* whether the queue dead-letters to QUEUE.dead */
+	PROBE_DEAD_ROUTE,	/* whether the queue dead-letters to the queue of policy_dead_name() */
 	PROBE_QUESTIONS
 };
 

@@ -32,7 +32,7 @@ provision_work_arguments(struct rmq_table *table, const char *queue, const char 
 {
 	char dead[POLICY_NAME];
 
-	retry_name(queue, POLICY_DEAD, false, dead);
+	policy_dead_name(queue, dead);
 	arguments_suggest(table, "x-queue-type", type);
 	arguments_suggest(table, "x-dead-letter-exchange", "");
 	arguments_suggest(table, "x-dead-letter-routing-key", dead);
@@ -62,7 +62,7 @@ bool
 provision_names_fit(const char *queue)
 {
 	char name[POLICY_NAME];
-	bool fit = retry_name(queue, POLICY_DEAD, false, name);
+	bool fit = policy_dead_name(queue, name);
 	int64_t delay;
 
 	for (size_t i = 0; fit && (delay = policy_queued_delay(i)) != POLICY_DEAD; i++)
@@ -82,9 +82,13 @@ static void
 declare_holding(const struct provision *p, int64_t delay, bool classic)
 {
 	struct rmq_table *table = arguments_new(NULL);
+	bool is_named = p->step == PROVISION_DEAD && policy_options.dead_queue != NULL;
 	char name[POLICY_NAME];
 
-	retry_name(p->queue, delay, classic, name);
+	if (delay == POLICY_DEAD)
+		policy_dead_name(p->queue, name);
+	else
+		retry_name(p->queue, delay, classic, name);
 	arguments_set(table, "x-queue-type", classic ? "classic" : "quorum");
 	if (!classic)
 		arguments_suggest_number(table, "x-delivery-limit", 1000000);
@@ -95,7 +99,8 @@ declare_holding(const struct provision *p, int64_t delay, bool classic)
 		arguments_set(table, "x-dead-letter-exchange", "");
 		arguments_set(table, "x-message-ttl", "permission-check");
 	}
-	rmq_declare_queue(p->mq, &(struct rmq_queue){ .name = name, .declare = RMQ_MAKE, .arguments = table });
+	rmq_declare_queue(p->mq, &(struct rmq_queue){
+	    .name = name, .declare = is_named ? RMQ_FIND_OR_MAKE : RMQ_MAKE, .arguments = table });
 	rmq_table_free(table);
 }
 
@@ -158,7 +163,7 @@ advance(struct provision *p)
 	const struct rmq_error *e = rmq_error(p->mq);
 
 	if (p->step == PROVISION_PERMISSION) {
-		p->step = PROVISION_DEAD;
+		p->step = policy_options.dead_queue != NULL ? PROVISION_RETRY : PROVISION_DEAD;
 		return e->refusal.kind != RMQ_REFUSAL_DEFAULT_EXCHANGE && e->status != RMQ_UNAVAILABLE;
 	}
 	if (p->step == PROVISION_DEAD && adopt_existing(p, &e->refusal))

@@ -34,7 +34,7 @@ bool	provision_names_fit(const char *queue);
 /*
  * `broker' is a session that has connected, and so knows the broker's version.  `missing' names a queue that a worker
  * lacks, or is NULL for --setup.  A worker declares nothing unless it may publish copies, and accepts an existing
- * dead-letter queue with any arguments.
+ * dead-letter queue with any arguments.  Only --setup creates the queue of --dead-letter.
  */
 void	provision_start(struct provision *p, const struct rmq_config *config, const char *queue,
 	    const struct rmq *broker, const char *missing);

@@ -178,7 +178,7 @@ setup(const struct rmq_config *config, const char *queue, const struct tap *tap)
 		tool_usage("--queue: the name is too long to add the suffixes of retry queues");
 	if (name_has_line_break(queue))
 		tool_usage("--queue: the name has a carriage return or newline, so retries could not return to it");
-	retry_name(queue, POLICY_DEAD, false, s.dead);
+	policy_dead_name(queue, s.dead);
 	s.mq = connect_open(config);
 	status = declare_retry_queues(&s, config);
 	rmq_free(s.mq);

@@ -6,7 +6,7 @@
  *	QUEUE.retry.*	one for each delay, from where messages go back to QUEUE;
  *			none with --retry-type=native, where QUEUE does it
  *	QUEUE.delay.*	instead of these with --retry-type=classic, if QUEUE.dead is classic, or before 3.10
- *	QUEUE.dead
+ *	QUEUE.dead	or, if it is missing, the queue of --dead-letter
  *
  * The dead-letter exchange of QUEUE never leads to a retry queue: a message
  * that went in such a circle without a rejection would be dropped by the

@@ -13,7 +13,7 @@
 enum { BACKOFF_MS = 1000, SHORT_MS = 2000, LONG_MS = 60 * 1000, HOLD_MS = 5 * 60 * 1000 };
 
 /* With retries, the first delay is spent in the worker.  Only LONG_DELAY has a retry queue, for the second one. */
-enum setup { NO_RETRIES, SHORT_DELAY, LONG_DELAY, NATIVE };
+enum setup { NO_RETRIES, SHORT_DELAY, LONG_DELAY, NATIVE, BROKER };
 
 struct example {
 	const char		*name;
@@ -39,7 +39,8 @@ check(const struct example *e)
 
 		policy_options = (struct policy_options){ .attempts = 3, .delays = { SHORT_MS, LONG_MS },
 		    .ndelays = e->setup == LONG_DELAY ? 2 : 1, .hold = SHORT_MS,
-		    .retry_type = e->setup == NATIVE ? RETRY_NATIVE : RETRY_DEFAULT };
+		    .retry_type = e->setup == NATIVE ? RETRY_NATIVE : RETRY_DEFAULT,
+		    .dead_letter = e->setup == BROKER ? DEAD_BROKER : DEAD_OWN_QUEUE };
 		f.has_attempts = e->setup != NO_RETRIES;
 		f.attempt = 1;
 		f.kept = true;
@@ -171,6 +172,29 @@ which_copies_are_optional(void **state)
 	check(examples);
 }
 
+static void
+dead_letters_of_the_broker_need_no_copy(void **state)
+{
+	static const struct example examples[] = {
+		{ "a hopeless job", BROKER, { EVENT_FAILED, ACTION_DEAD },
+		    { DO_SETTLE, FATE_REJECT, .uses = USES_ATTEMPT } },
+		{ "a retry, however long it was held", BROKER, { EVENT_FAILED, ACTION_RETRY, .held_ms = HOLD_MS },
+		    { DO_RETRY, .delay_ms = SHORT_MS, .uses = USES_ATTEMPT } },
+		{ "a postponement before the consumer timeout", BROKER, { EVENT_FAILED, ACTION_LATER, .held_ms = HOLD_MS },
+		    { DO_BACK_OFF, .delay_ms = SHORT_MS, .uses = USES_POSTPONEMENT } },
+		{ "an outage before the consumer timeout", BROKER, { EVENT_CHARGED, ACTION_RETRY, .held_ms = HOLD_MS },
+		    { DO_BACK_OFF, .delay_ms = SHORT_MS, .uses = USES_ATTEMPT } },
+		{ "a pause", BROKER, { EVENT_YIELDED, .unsaved = true }, { DO_SETTLE, FATE_REQUEUE } },
+		{ "a time limit", BROKER,
+		    { EVENT_NO_SLOT, .unsaved = true, .at_limit = true, .stopping = true, .dead_route = PROBE_YES },
+		    { DO_SETTLE, FATE_REQUEUE_FAILED } },
+		{ 0 }
+	};
+
+	(void)state;
+	check(examples);
+}
+
 int
 main(void)
 {
@@ -179,6 +203,7 @@ main(void)
 		cmocka_unit_test(which_requeues_count_against_the_delivery_limit),
 		cmocka_unit_test(which_messages_stay_in_the_worker),
 		cmocka_unit_test(which_copies_are_optional),
+		cmocka_unit_test(dead_letters_of_the_broker_need_no_copy),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
