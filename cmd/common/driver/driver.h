@@ -50,6 +50,7 @@ struct driver {
 	int64_t		 signal_at;
 	bool		 drained;	/* the run has stopped at the end of its queues */
 	bool		 timed_out;	/* it has stopped at the sink's time limit */
+	bool		 hurried;	/* a signal or a time limit has asked for a quick stop */
 	int64_t		 cancel_at;	/* when a postponed cancel of the consumers is due; -1: none is */
 	int64_t		 give_up_at;	/* when a stop is abandoned; -1: never */
 

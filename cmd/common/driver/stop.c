@@ -54,13 +54,6 @@ time_limit(const struct driver *d)
 	return d->config.ops->time_limit != NULL ? d->config.ops->time_limit(d->config.sink) : limits_deadline();
 }
 
-/* Whether a signal or a time limit has asked for a quick stop. */
-static bool
-is_hurried(const struct driver *d)
-{
-	return d->interrupt.signal != 0 || d->timed_out || limits_expired();
-}
-
 /* On a narrow link, the broker's answer to a stop lies behind the prefetched messages, so their arrival extends it. */
 static void
 await_arrivals(struct driver *d)
@@ -94,13 +87,14 @@ driver_check_limits(struct driver *d)
 			d->config.ops->time_out(d->config.sink);
 		driver_stop(d);
 	}
-	if (is_hurried(d) && d->config.awaits_arrivals && d->deliveries > 0)
+	d->hurried = d->interrupt.signal != 0 || d->timed_out || limits_expired();
+	if (d->hurried && d->config.awaits_arrivals && d->deliveries > 0)
 		rmq_hurry_within(d->mq, ARRIVAL_MS);
-	else if (is_hurried(d))
+	else if (d->hurried)
 		rmq_hurry(d->mq);
 	if (driver_stopping(d) && d->config.awaits_arrivals)
 		await_arrivals(d);
-	if (driver_stopping(d) && (is_hurried(d) || d->give_up_at >= 0))
+	if (driver_stopping(d) && (d->hurried || d->give_up_at >= 0))
 		await_requeue(d);
 }
 
@@ -122,5 +116,5 @@ driver_deadline(const struct driver *d)
 {
 	if (!driver_stopping(d))
 		return time_limit(d);
-	return loop_earlier(loop_earlier(d->give_up_at, d->cancel_at), is_hurried(d) ? -1 : limits_deadline());
+	return loop_earlier(loop_earlier(d->give_up_at, d->cancel_at), d->hurried ? -1 : limits_deadline());
 }
