@@ -89,8 +89,11 @@ check_own_option(const char *word)
 		tool_usage("the name of a program goes first, before all options");
 }
 
-/* Opens a manual page.  Without man(1) or the installed page, as in a container, prints the page's source instead. */
-static int
+/*
+ * Opens a manual page.  Without man(1) or the installed page, as in a container, prints the page's source instead.
+ * Returns false if there is no such page.
+ */
+static bool
 show_page(const char *argv0, const char *word)
 {
 	const char *program = catalog_find(word) != NULL ? catalog_program(catalog_find(word)) : NULL;
@@ -98,8 +101,15 @@ show_page(const char *argv0, const char *word)
 
 	if (page != NULL)
 		execlp("man", "man", page, (char *)NULL);
-	if (!bundle_print_page(program != NULL ? program : word))
-		unknown(word, true);
+	return bundle_print_page(program != NULL ? program : word);
+}
+
+/* Opens the page that the first word names, or else searches the manual for all the words. */
+static int
+show_help(const char *argv0, char *const words[])
+{
+	if (!show_page(argv0, catalog_topic(words[0])) && !bundle_search(words))
+		unknown(words[0], true);
 	return tool_end(EX_OK);
 }
 
@@ -130,7 +140,7 @@ help(int argc, char *argv[])
 		.name = "rmq",
 		.operands = "PROGRAM [argument ...]",
 		.name_operands = true,
-		.examples = { "@ send -q orders 'order 17'", "@ help [PROGRAM | TOPIC]" },
+		.examples = { "@ send -q orders 'order 17'", "@ help [PROGRAM | TOPIC | WORD ...]" },
 	};
 	char *overview[] = { argv[0], option, NULL };
 	bool is_help = argc > 1 && strcmp(argv[1], "help") == 0;
@@ -141,7 +151,8 @@ help(int argc, char *argv[])
 	else if (argc <= 2) {
 		argc = 2;
 		argv = overview;
-	}
+	} else if (strncmp(argv[2], "--", 2) == 0 && !tool_is_standard_option(argv[2]) && bundle_search(argv + 2))
+		exit(tool_end(EX_OK));
 	if (opt_is_completing(argc, argv))
 		tool.groups[0] = opt_connect;
 	tool.about = catalog_overview(is_help);
@@ -149,7 +160,7 @@ help(int argc, char *argv[])
 	tool_start(&tool, &argc, &argv);
 	if (argc < 2)
 		tool_usage("needs the name of a program");
-	exit(show_page(overview[0], catalog_topic(argv[1])));
+	exit(show_help(overview[0], argv + 1));
 }
 
 /* An alias puts --read-only before every command, also before those that never connect.  Returns the new argc. */

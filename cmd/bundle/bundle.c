@@ -11,6 +11,7 @@
 
 #include "bundle/bundle.h"
 #include "bundle/hidden.h"
+#include "bundle/search.h"
 #include "tool/cmdline.h"
 #include "tool/save.h"
 #include "tool/tool.h"
@@ -74,6 +75,23 @@ bundle_print_page(const char *name)
 			return true;
 		}
 	return false;
+}
+
+bool
+bundle_search(char *const words[])
+{
+	bool found = false;
+
+	for (struct bundle_entry e = { 0 }; next_entry(&e);) {
+		const char *file = strrchr(e.path, '/') + 1, *suffix = strrchr(file, '.');
+		char name[NAME_MAX];
+
+		if (suffix == NULL || strcmp(suffix, ".md") != 0)
+			continue;
+		snprintf(name, sizeof name, "%.*s", (int)(suffix - file), file);
+		found |= search_page(name, e.text, words);
+	}
+	return found;
 }
 
 static void

@@ -13,6 +13,8 @@ extern const unsigned char bundle_data[];
 
 /* Prints a page of docs/, given the name of its file or of its manual page; false if there is none. */
 bool	bundle_print_page(const char *name);
+/* Lists the headings and options of all pages that have the words, which end with NULL; false if there are none. */
+bool	bundle_search(char *const words[]);
 
 /*
  * Writes all entries below the prefix, where rmq must already be, and warns of each link that hides another program in

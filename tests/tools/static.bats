@@ -88,6 +88,7 @@ need_management() {
 
 @test "the single file has the manual, the links, the licenses and gzip" {
 	[[ $(in_root rmq help tutorial) == '# Tutorial'* ]]
+	[[ $(in_root rmq help undo) == *'rmq help backups '*'Undo a discard'* ]]
 	in_root rmq unpack /
 	grep -q 'Daniel Stenberg' root/share/doc/rmq-tools/licenses/libcurl
 	echo first >root/app.log

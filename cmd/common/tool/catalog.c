@@ -48,6 +48,7 @@ static const struct topic {
 	{ "tutorial", NULL, "the six RabbitMQ tutorials" },
 	{ "recipes", "rmq-tools-cookbook", "backlogs, dead letters, backups, logs, CI" },
 	{ "guarantees", NULL, "how messages can be lost or repeated" },
+	{ "backups", NULL, "undoing a discard, and other saved messages" },
 	{ "delivery-limits", NULL, "when a quorum queue drops a returned message" },
 	{ "troubleshooting", NULL, "symptoms, causes and remedies" },
 	{ "conventions", "rmq-tools", "values, output formats, exit statuses" },
