@@ -65,4 +65,10 @@ for page in "$RMQ_MAN"/*.[157]; do
 	[ -x "$RMQ_BIN/$name" ] || continue
 	check_options "$page" "$RMQ_BIN/$name"
 done
+for page in docs/reference/*.md; do
+	[ "$(grep '^## ' "$page" | head -n 5 | xargs)" = '## Synopsis ## Description ## Examples ## Options ## Exit status' ] &&
+		continue
+	echo "$page does not begin with the synopsis, description, examples, options and exit status" >&2
+	bad=1
+done
 exit "$bad"

@@ -2,6 +2,7 @@
 /* The table in words: --help, the manual's OPTIONS, and what shells complete from. */
 
 #include <ctype.h>
+#include <inttypes.h>
 #include <string.h>
 
 #include "tool/opt.h"
@@ -171,6 +172,35 @@ mdoc_arg(const struct opt *o, FILE *out)
 		fprintf(out, "%sAr %s", o->name != NULL ? " Ns = Ns " : " ", o->arg);
 }
 
+/* In the largest unit that divides it. */
+static void
+mdoc_longest(int64_t ms, FILE *out)
+{
+	static const struct {
+		int64_t		 ms;
+		const char	*name;
+	} units[] = { { 86400000, "d" }, { 1000, "s" }, { 1, "ms" } };
+	auto unit = &units[0];
+
+	while (ms % unit->ms != 0)
+		unit++;
+	fprintf(out, "At most %" PRId64 "%s.\n", ms / unit->ms, unit->name);
+}
+
+/* The limits that a user can meet, unless the help has them.  The argument's name tells their unit. */
+static void
+mdoc_limits(const struct opt *o, FILE *out)
+{
+	if (o->arg == NULL || o->max == 0 || o->max >= INT64_MAX / 2)
+		return;
+	if (o->set == opt_string || o->set == opt_strings)
+		fprintf(out, "At most %" PRId64 " bytes.\n", o->max);
+	else if (strstr(o->arg, "SECS") != NULL || strcmp(o->arg, "TIME") == 0)
+		mdoc_longest(o->max, out);
+	else if (strcmp(o->arg, "N") == 0 && o->max < INT32_MAX && strstr(o->help, " from 0 to ") == NULL)
+		fprintf(out, "From %" PRId64 " to %" PRId64 ".\n", o->min, o->max);
+}
+
 static void
 mdoc_option(const struct opt *o, FILE *out)
 {
@@ -195,6 +225,7 @@ mdoc_option(const struct opt *o, FILE *out)
 	text[0] = (char)toupper((unsigned char)text[0]);
 	mdoc_text(text, out);
 	fputs(".\n", out);
+	mdoc_limits(o, out);
 	if (o->many && strstr(text, "repeated") == NULL)
 		fputs("Can be repeated.\n", out);
 }
