@@ -91,7 +91,7 @@ search_page(const char *name, const char *text, char *const words[])
 		if (begins(line, "```"))
 			in_code = !in_code;
 		else if (begins(line, "<!--"))
-			in_options = strcmp(line, "<!-- options -->") == 0;
+			in_options = begins(line + strlen("<!--"), " options ");
 		else if (!in_code && begins(line, in_options ? "| `-" : "#") && has_words(line, words)) {
 			print_match(name, line);
 			found = true;
