@@ -132,6 +132,21 @@ load exhausted
 	receive -q "$q.to" --until-empty | sort -nu | diff - <(seq 120)
 }
 
+# The messages are more than a move otherwise reads ahead of its target.
+@test "a move behind a slow target leaves no dead letter outside its backup" {
+	width=200000 add_dead_letters "$q" 1 60
+	queue declare "$q.to"
+	spawn_proxy --rate 400000
+	spawn mover move --target-url "$through$vhost" "$q" "$q.to"
+	await 60 eval '(($(depth "$q.to") >= 2))'
+	pause_proxy
+	await 15 grep -rqF '"payload":"60 ' rmq-tools
+	kill -KILL "$mover_pid"
+	await_end "$mover_pid"
+	for file in rmq-tools/*; do send -J --restore -q "$q.to" -f "$file"; done
+	receive -q "$q.to" --until-empty | tr -d ' ' | sort -nu | diff - <(seq 60)
+}
+
 @test "a move's backup forgets the dead letters that it has moved, and is gone at its end" {
 	add_dead_letters "$q" 1 40
 	queue declare "$q.to"
