@@ -36,10 +36,10 @@ ids() { receive -q "$q" --peek -F '%{.id}\n' --filter "$@" | paste -sd ' '; } # 
 	[[ $output == *'the list has no values'* ]]
 	printf '1\n\xe9\n' >list
 	run -65 discard
-	[[ $output == *'it is not UTF-8 text'* ]]
+	[[ $output == *'it is not UTF-8 text; save it as that, with one value on each line' ]]
 	echo 3.00000E+00 >list
 	run -65 discard
-	[[ $output == *'3.00000E+00 looks rounded by a spreadsheet'*'double quotes' ]]
+	[[ $output == *'3.00000E+00 looks rounded by a spreadsheet; write all its digits, or put it in double quotes' ]]
 	[ "$(ids '.id in @'<(echo '"3.00000E+00"'))" = 3 ]
 	echo 1 | iconv -t UTF-16LE >list
 	run -65 discard
@@ -57,10 +57,20 @@ ids() { receive -q "$q" --peek -F '%{.id}\n' --filter "$@" | paste -sd ' '; } # 
 	printf '1\na,b\n' >list
 	[ "$(ids '.id in @list')" = '1 a,b' ]
 	run -64 move --discard --filter '!.id in @list' "$q"
-	[[ $output == *"'a,b' looks like a list"*'one bare value on each line'*'put it in double quotes'* ]]
+	[[ $output == *"'a,b' looks like a list"*', or one bare value on each line of a file'*'in double quotes'* ]]
 	printf '1\n"a,b"\n' >list
 	move --discard --filter '!.id in @list' "$q"
 	[ "$(ids .id)" = '1 a,b' ]
+}
+
+@test "a discard refuses a file whose only line has blanks, but takes blanks in one of several lines" {
+	send -q "$q" '{"id":"1 2"}'
+	echo 1 2 >list
+	run -64 move --discard --filter '!.id in @list' "$q"
+	[[ $output == *"'1 2' looks like a list"* ]]
+	echo 3 >>list
+	move --discard --filter '!.id in @list' "$q"
+	[ "$(ids .id)" = '3 1 2' ]
 }
 
 @test "in and matches read a compressed body, and a negation does not select what PCRE2 gave up on" {
@@ -69,7 +79,7 @@ ids() { receive -q "$q" --peek -F '%{.id}\n' --filter "$@" | paste -sd ' '; } # 
 	[ "$(ids '.id in 3,status 503')" = '3 status 503' ]
 	send -q "$q" "{\"id\":\"$(printf %040d 0)!\"}"
 	run -1 move --discard --until-done --filter '!.id matches ^(\d+)+$' "$q"
-	[[ $output == *"PCRE2 gave up matching '.id'"*'discarded 3 messages'* ]]
+	[[ $output == *"PCRE2 gave up matching '.id'"*'; simplify the expression'*'discarded 3 messages'* ]]
 	move --discard --until-done --filter '!.id matches ^\d+$' "$q"
 	[ "$(ids .id)" = '1 2 3' ]
 }

@@ -35,6 +35,9 @@ publish() { send -e amq.topic --message-type "$1" -r "$@"; } # KEY BODY
 		type!=order*;looks like a glob: write --filter '!FIELD~GLOB';--filter '!type~order*'
 		type!=invoice,order.new;looks like a list: write --filter '!FIELD in A,B';--filter '!type in invoice,order.new'
 		!type in invoice|order.new;looks like a list: write --filter '!FIELD in A,B';--filter '!type in invoice,order.new'
+		!type in invoice order.new;looks like a list: write --filter '!FIELD in A,B';--filter '!type in invoice,order.new'
+		!type matches invoice,order;write --filter '!FIELD matches A|B';--filter '!type matches invoice|order'
+		!body matches /order/;an expression between slashes: write --filter '!FIELD matches REGEX' without them;--filter '!body matches order'
 		body!~*order*|*invoice*;write --filter '!FIELD matches A|B';--filter '!body matches order|invoice'
 	END
 }
@@ -46,22 +49,24 @@ publish() { send -e amq.topic --message-type "$1" -r "$@"; } # KEY BODY
 }
 
 @test "the advice for a literal value spares the message that has it" {
-	local filter body
-	while read -r filter body; do
+	local filter advice instead body
+	while IFS=';' read -r filter advice instead body; do
 		printf '%s\n' "$body" '{"a":["c"],"s":"x"}' | send -l -q "$q"
 		run -64 move --discard --filter "$filter" "$q"
-		[[ $output =~ 'only if the field itself can have that value, add '(:[a-z]*)" to the field's name" ]]
 		echo "$filter: $output"
-		local type=${BASH_REMATCH[1]}
-		[[ $filter =~ ^(!?[.a-z]*)(.*) ]]
-		move --discard --filter "${BASH_REMATCH[1]}$type${BASH_REMATCH[2]}" "$q"
+		[[ $output == *"only if the field itself can have that value, $advice ("* ]]
+		move --discard --filter "$instead" "$q"
 		[ "$(receive -q "$q" --until-empty)" = "$body" ]
 	done <<-'END'
-		body!~MSH|* MSH|1
-		!body~*"a|b"* say "a|b"
-		.s!=a,b {"s":"a,b"}
-		.s!=C:\bin {"s":"C:\\bin"}
-		.a!=["a","b"] {"a":["a","b"]}
+		body!~MSH|*;add :string to the field's name;body:string!~MSH|*;MSH|1
+		!body~*"a|b"*;add :string to the field's name;!body:string~*"a|b"*;say "a|b"
+		.s!=a,b;add :string to the field's name;.s:string!=a,b;{"s":"a,b"}
+		.s!=C:\bin;add :string to the field's name;.s:string!=C:\bin;{"s":"C:\\bin"}
+		.a!=["a","b"];add :json to the field's name;.a:json!=["a","b"];{"a":["a","b"]}
+		!.s in a b;put it in double quotes;!.s in "a b";{"s":"a b"}
+		!.s in "a" b;put it in single quotes;!.s in '"a" b';{"s":"\"a\" b"}
+		!.s matches /api/;put a backslash before its first slash or comma;!.s matches \/api/;{"s":"/api/1"}
+		!.s matches a,b;put a backslash before its first slash or comma;!.s matches a\,b;{"s":"a,b"}
 	END
 }
 

@@ -85,6 +85,17 @@ notation_of_item(const char *text, bool is_body)
 	return notation_of_text(text, TEST_IN, is_body);
 }
 
+/* A comma is no evidence of a list in an expression that uses any of the syntax, as "[^,]" and "a{1,3}" do. */
+static enum notation
+notation_of_regexp(const char *text, bool is_body)
+{
+	const char *closing = *text == '/' ? strrchr(text + 1, '/') : NULL;
+
+	if (closing != NULL && closing[1 + strspn(closing + 1, "gimsux")] == '\0')
+		return NOTATION_SLASHES;
+	return !is_body && strchr(text, ',') != NULL && strpbrk(text, "\\|([{") == NULL ? NOTATION_LIST : NOTATION_OURS;
+}
+
 static const char *
 value_of(const struct condition *c)
 {
@@ -96,11 +107,16 @@ notation_of(const struct condition *condition)
 {
 	const struct condition *c = reading_of(condition);
 	bool is_body = c->selector.kind == SELECTOR_BODY;
+	enum notation notation;
 
-	if (c->operand.typed || value_of(c) == NULL || c->test >= TEST_MATCHES)
+	if (c->operand.typed || value_of(c) == NULL || c->test >= TEST_LESS)
 		return NOTATION_OURS;
-	return c->test == TEST_IN ? notation_of_item(value_of(c), is_body) :
-	    notation_of_text(value_of(c), c->test, is_body);
+	if (c->test == TEST_MATCHES)
+		return notation_of_regexp(value_of(c), is_body);
+	if (c->test != TEST_IN)
+		return notation_of_text(value_of(c), c->test, is_body);
+	notation = notation_of_item(value_of(c), is_body);
+	return notation != NOTATION_OURS ? notation : NOTATION_LIST;
 }
 
 /* What a value looks like, and the form that says it in a filter. */
@@ -114,6 +130,8 @@ advice_for(const struct condition *c, enum notation notation)
 	switch (notation) {
 	case NOTATION_REGEX:
 		return (struct advice){ "a regular expression", "FIELD matches REGEX", "" };
+	case NOTATION_SLASHES:
+		return (struct advice){ "an expression between slashes", "FIELD matches REGEX", " without them" };
 	case NOTATION_TOPIC:
 		return (struct advice){ "a topic pattern", "FIELD matches ^KEY(\\.|$)", " for KEY.#" };
 	case NOTATION_SUBSTRING:
@@ -132,7 +150,9 @@ static const char *
 literal_advice(const struct condition *c, enum notation notation)
 {
 	if (c->test == TEST_IN)
-		return "put it in double quotes";
+		return strchr(value_of(c), '"') == NULL ? "put it in double quotes" : "put it in single quotes";
+	if (c->test == TEST_MATCHES)
+		return "put a backslash before its first slash or comma";
 	if (c->test == TEST_CONTAINS)
 		return "write --filter 'body matches \\QTEXT\\E'";
 	return notation == NOTATION_JSON_LIST ? "add :json to the field's name" : "add :string to the field's name";

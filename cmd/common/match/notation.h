@@ -3,7 +3,7 @@
  * notation - recognizes a condition's value that is written as a list, a regular expression or another kind of pattern
  *
  * Filters take such a value literally.  It then matches nearly nothing, and its negation nearly everything.  Only the
- * value's text decides.  Inner quotes or a :TYPE say that it is meant literally.
+ * value's text decides.  Inner quotes, a backslash or a :TYPE say that it is meant literally.
  */
 #ifndef MATCH_NOTATION_H
 #define MATCH_NOTATION_H
@@ -13,6 +13,7 @@
 enum notation {
 	NOTATION_OURS,
 	NOTATION_REGEX,		/* ^order */
+	NOTATION_SLASHES,	/* /order/i after "matches" */
 	NOTATION_JSON_LIST,	/* ["a","b"] */
 	NOTATION_LIST,		/* a,b */
 	NOTATION_TOPIC,		/* order.# */

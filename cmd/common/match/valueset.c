@@ -45,9 +45,19 @@ add_text(struct valueset *set, const char *text)
 	free(number);
 }
 
-/* As after "=", a value counts both with its quotes and without them.  Returns false if it is blank. */
+/* Whether an unquoted value looks like a list of its own, as do a b, ["a"] and @FILE, or has an unpaired quote. */
 static bool
-add_value(struct valueset *set, char *text, const struct selector *field)
+may_be_several(const char *text)
+{
+	return strpbrk(text, " \t") != NULL || strchr("\"'[@", *text) != NULL;
+}
+
+/*
+ * As after "=", a value counts both with its quotes and without them.  Returns false if it is blank.  With `own_line',
+ * the user is known to put each value on a line of its own.
+ */
+static bool
+add_value(struct valueset *set, char *text, const struct selector *field, bool own_line)
 {
 	size_t len = strlen(text += strspn(text, " \t\r"));
 	struct operand quoted = { 0 };
@@ -60,7 +70,8 @@ add_value(struct valueset *set, char *text, const struct selector *field)
 	if (strchr("\"'", *text) != NULL && operand_parse(&quoted, text, field->kind == SELECTOR_PATH) == NULL &&
 	    quoted.typed)
 		add_text(set, quoted.text.data);
-	else if (set->suspect == NULL && notation_of_item(text, field->kind == SELECTOR_BODY) != NOTATION_OURS)
+	else if (set->suspect == NULL && ((!own_line && may_be_several(text)) ||
+	    notation_of_item(text, field->kind == SELECTOR_BODY) != NOTATION_OURS))
 		set->suspect = match_allocated(strdup(text));
 	operand_free(&quoted);
 	return true;
@@ -100,18 +111,27 @@ is_rounded(const char *line)
 	return strstr(line, "E+") != NULL && compare_numbers(rmq_bytes(line), rmq_bytes(line), &order);
 }
 
+static bool
+has_several_lines(const char *text)
+{
+	text += strspn(text, " \t\r\n");
+	text += strcspn(text, "\r\n");
+	return text[strspn(text, " \t\r\n")] != '\0';
+}
+
 /* Files that were concatenated can have a BOM on any line. */
 static void
 add_lines(struct valueset *set, const char *path, const struct selector *field)
 {
 	char *text = read_text(path), *rest = text, *line;
+	bool own_lines = field->kind == SELECTOR_BODY || (text != NULL && has_several_lines(text));
 
 	while ((line = strsep(&rest, "\r\n")) != NULL) {
 		line += encoding_bom_length(line, strlen(line));
 		if (is_rounded(line))
 			tool_fail(EX_DATAERR, "cannot read '%s': %s looks rounded by a spreadsheet; "
 			    "write all its digits, or put it in double quotes", path, line);
-		add_value(set, line, field);
+		add_value(set, line, field, own_lines);
 	}
 	free(text);
 }
@@ -138,7 +158,7 @@ add_items(struct valueset *set, const char *list, const struct selector *field)
 		bool is_mistake = strpbrk(item, "\"'") == NULL && mistake_second_condition(item), is_blank;
 
 		list += strlen(item);
-		is_blank = !add_value(set, item, field);
+		is_blank = !add_value(set, item, field, false);
 		free(item);
 		if (is_mistake)
 			return MISTAKE_TWO_CONDITIONS;

@@ -9,7 +9,7 @@
 struct valueset {
 	struct json_t	*texts, *numbers;	/* objects whose keys are the values; dates count as seconds */
 	size_t		 longest;		/* of the texts */
-	char		*suspect;		/* the first unquoted value that notation.h doubts, or NULL */
+	char		*suspect;		/* the first unquoted value that looks like a mistake, or NULL */
 };
 
 /* Returns NULL, or what is wrong with the list.  Exits with 66 if the file cannot be read, or 65 if it is not text. */

@@ -45,7 +45,11 @@ lists(void **state)
 	ASSERT_NOTATION(NOTATION_LIST, "env!=a,b", "!env=a, b", "env!=a;b", "env!=a | b", "env!=a OR b", "env!={a,b*}",
 	    "env!~[prod,staging]", "env!=('a', 'b')", "env!=\"a\",\"b\"", ".a!=1,2", "body!=eu|us",
 	    "body!~order\\|invoice", "body!~@(*order* | *invoice*)", "routing-key!~a.*|b.*", "env!=a\nb",
-	    "!env in a,b;c", "!env in a\tb");
+	    "!env in a,b;c", "!env in a\tb", "!env in a b", "!env in a,b c", "!env in \"a\" \"b\"", "!env in \"a,b",
+	    "!env in a,@file", "!body in a b", "!env matches a,b", "!env matches ^a,b$");
+	ASSERT_NOTATION(NOTATION_SLASHES, "!env matches /a|b/", "!body matches /a/i");
+	ASSERT_NOTATION(NOTATION_OURS, "!env in a , b", "!env in \"a b\",O'Neil", "!env in a@b", "!env matches a{1,3}",
+	    "!env matches [^,]", "!body matches a,b", "!path matches /api/v1", "!path matches /");
 	ASSERT_NOTATION(NOTATION_JSON_LIST, "env!=[\"a\",\"b\"]", ".a!=[1,2]");
 	ASSERT_NOTATION(NOTATION_OURS, "body!=a,b", "body!~*this or that*", "env!=\"a,b\"", ".a!=\"x,y\"",
 	    ".a:json!=[1,2]", ".a!={\"x\":1,\"y\":2}", ".a!=[1]", "env!=not paid", "env!=",
