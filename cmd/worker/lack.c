@@ -54,7 +54,8 @@ refuse(struct worker *w, const struct retry_copies *c, int64_t now)
 		notify_status(c->missing);
 	}
 	w->lack.status = status;
-	w->lack.look_at = now + MIN(policy_backoff(w->lack.refusals++), MAX_PAUSE_MS);
+	w->lack.look_at = now + MIN(policy_backoff(w->lack.refusals), MAX_PAUSE_MS);
+	w->lack.refusals++;
 	if (!waits)
 		shutdown_request(&w->shutdown, SHUTDOWN_ERROR, status);
 }
