@@ -114,6 +114,7 @@ spawn_sender() { # COMMAND...
 	manage_user change_password "rmq-test-$queue" other
 	put bad
 	expect_status 77 w
+	grep -q '(restart the worker with the new password)$' w.err
 	await_depth 60 1 "$queue"
 	run -1 grep -e recovered -e 'still trying' w.err
 }

@@ -127,7 +127,7 @@ teardown() {
 	run worker -u "$guest_url" "${options[@]}" -W 60 false
 	! can_delay || [ "$status" = 67 ]
 	[[ $status == 77 || ($status == 67 && $output == *'requeuing the job and stopping') ]]
-	[[ $output == *"$refused: "*"run worker --setup with the same options; $other"* ]]
+	[[ $output == *"$refused: "*"(let a user who may declare queues run worker --setup with the same options; --dead-letter=broker needs no other queue)"* ]]
 	await_depth 10 1 "$queue"
 	spawn w worker -u "$guest_url" "${options[@]}" --keep-trying false
 	await_log "^$refused: .*; still trying$" w.err

@@ -38,6 +38,7 @@ with_policy() {
 	run -1 worker -q "$queue" --dead-letter "queue:$shared" --attempts 2 --delays 10ms --hold 0 --until-done -W 60 ./job
 	[ "$(runs)" = 'bad1 bad2 good1 other=651' ]
 	[[ $output =~ "gave up on 1 job, now in queue '$shared'; retry it with '"(.*)"'"$ ]]
+	[[ $output == *"with 'move --to-origin --filter "* ]]
 	eval "${BASH_REMATCH[1]}"
 	run -0 worker -q "$queue" --dead-letter "queue:$shared" --attempts 1 --until-done -W 60 printenv AMQP_ATTEMPT
 	[ "$output" = 1 ]
@@ -55,7 +56,8 @@ with_policy() {
 	local options=(-q "$queue" --dead-letter "queue:$queue.typo" --attempts 1)
 	put bad
 	run -67 worker "${options[@]}" ./job
-	[[ $output == "worker: cannot limit the attempts of jobs: cannot find queue '$queue.typo': "*'worker --setup'* ]]
+	[[ $output == "worker: cannot limit the attempts of jobs: cannot find queue '$queue.typo': "* ]]
+	[[ $output == *'(correct the name, or create the queue with worker --setup and the same options; '* ]]
 	[ "${#lines[@]} $(runs)" = '1 ' ]
 	drop "$queue"
 	worker "${options[@]}" --setup
@@ -74,7 +76,7 @@ with_policy() {
 	[ -z "$(runs)" ]
 	declare_queue "$queue.late"
 	await_depth 60 1 "$queue.late"
-	grep -q '^worker: recovered' w.err
+	grep -q '^worker: recovered: the queues for failed jobs can be used$' w.err
 	stop_worker
 	drop "$queue.late"
 	need_steady_broker
@@ -154,7 +156,8 @@ with_policy() {
 	declare_queue "$shared"
 	put bad
 	run -78 worker -q "$queue" "${options[@]}"
-	[[ ${lines[0]} == *"would drop failed jobs: queue '$queue' has no dead-letter exchange; give it one with a policy"* ]]
+	[[ ${lines[0]} == "worker: --dead-letter=broker would drop failed jobs: queue '$queue' "* ]]
+	[[ ${lines[0]} == *'has no dead-letter exchange; give it one with a policy, or use --dead-letter=queue:NAME' ]]
 	queue declare "$queue.astray" --dead-letter-exchange missing
 	run -78 worker -q "$queue.astray" "${options[@]}"
 	[[ ${lines[0]} == *"the dead-letter exchange 'missing' of queue '$queue.astray' does not exist" ]]
@@ -173,14 +176,15 @@ with_policy() {
 	local option
 	for option in -c1 --max-jobs=1; do
 		run -64 worker -q "$queue" --dead-letter=broker $option true
-		[[ $output == *"forgets a job's attempts when --count or --max-jobs ends the worker; give --attempts 1"* ]]
+		[[ $output == "worker: --dead-letter=broker forgets a job's attempts when --count or --max-jobs ends the worker; give --attempts 1, or use --dead-letter=queue:NAME"* ]]
 	done
 	for option in --setup --hold=1 --retry-type=native; do
 		run -64 worker -q "$queue" --dead-letter=broker $option
-		[[ $output == *'uses no other queue, so it excludes --setup, --hold and --retry-type'* ]]
+		[[ $output == 'worker: --dead-letter=broker uses no other queue, so it excludes --setup, --hold and --retry-type'* ]]
 	done
 	run -64 worker -e amq.fanout --dead-letter=broker true
 	for option in '' queue: "$shared" "queue:$queue"; do run -64 worker -q "$queue" --dead-letter="$option" true; done
+	[[ $output == "worker: --dead-letter names the work queue '$queue', whose failed jobs would then run for ever"* ]]
 }
 
 @test "move --to-origin returns a worker's dead letter from where it was parked, with its key" {
