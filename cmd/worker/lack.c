@@ -2,6 +2,8 @@
 /* See lack.h. */
 #include <sys/param.h>
 
+#include <string.h>
+
 #include "loop/limits.h"
 #include "loop/loop.h"
 #include "management/api.h"
@@ -13,6 +15,7 @@
 #include "worker/stranded.h"
 
 #define EXCHANGE "dead-letter-exchange"
+#define KEY "dead-letter-routing-key"
 
 enum { MAX_PAUSE_MS = 30 * 1000, API_MS = 2000 };
 
@@ -101,14 +104,24 @@ may_have_policy(void)
 }
 
 static bool
-is_missing(const char *exchange)
+is_missing(const char *kind, const char *name)
 {
 	struct rmq_error error;
-	json_t *row = api_find("exchanges", exchange, "disable_stats=true", API_MS, &error);
+	json_t *row = api_find(kind, name, "disable_stats=true", API_MS, &error);
 	bool missing = row == NULL && error.code == HTTP_NOT_FOUND;
 
 	json_decref(row);
 	return missing;
+}
+
+/* A queue's argument takes precedence over its policy. */
+static const char *
+setting_of(const json_t *queue, const char *argument)
+{
+	const char *value = json_string_value(json_object_get(json_object_get(queue, "arguments"), argument));
+	const json_t *policy = json_object_get(queue, "effective_policy_definition");
+
+	return value != NULL ? value : json_string_value(json_object_get(policy, argument + strlen("x-")));
 }
 
 /*
@@ -121,18 +134,18 @@ drops_rejected(const char *queue)
 	struct rmq_error error;
 	json_t *row = api_find("queues", queue, "disable_stats=true", API_MS, &error);
 	const json_t *policy = json_object_get(row, "effective_policy_definition");
-	const char *name = json_string_value(json_object_get(json_object_get(row, "arguments"), "x-" EXCHANGE));
-	bool drops;
+	const char *name = setting_of(row, "x-" EXCHANGE);
+	bool to_queue = name != NULL && *name == '\0', drops;
 
-	if (name == NULL)
-		name = json_string_value(json_object_get(policy, EXCHANGE));
-	if (name != NULL)
-		drops = *name != '\0' && is_missing(name);
+	if (to_queue)	/* the default exchange routes to the queue that the key names */
+		name = setting_of(row, "x-" KEY);
+	if (name != NULL || to_queue)
+		drops = name != NULL && *name != '\0' && is_missing(to_queue ? "queues" : "exchanges", name);
 	else
 		drops = row != NULL && (policy != NULL || !may_have_policy());
 	if (drops && name != NULL)
-		tool_warn("--dead-letter=broker would drop failed jobs: the dead-letter exchange '%s' of queue '%s' "
-		    "does not exist", name, queue);
+		tool_warn("--dead-letter=broker would drop failed jobs: the dead-letter %s '%s' of queue '%s' "
+		    "does not exist", to_queue ? "queue" : "exchange", name, queue);
 	else if (drops)
 		tool_warn("--dead-letter=broker would drop failed jobs: queue '%s' has no dead-letter exchange; give "
 		    "it one with a policy, or use --dead-letter=queue:NAME", queue);

@@ -161,6 +161,9 @@ with_policy() {
 	queue declare "$queue.astray" --dead-letter-exchange missing
 	run -78 worker -q "$queue.astray" "${options[@]}"
 	[[ ${lines[0]} == *"the dead-letter exchange 'missing' of queue '$queue.astray' does not exist" ]]
+	queue declare "$queue.direct" --dead-letter-exchange= --dead-letter-routing-key missing
+	run -78 worker -q "$queue.direct" "${options[@]}"
+	[[ ${lines[0]} == *"the dead-letter queue 'missing' of queue '$queue.direct' does not exist" ]]
 	[ -z "$(runs)" ]
 	with_policy
 	run -1 worker -q "$queue" "${options[@]}"
