@@ -110,7 +110,7 @@ teardown() {
 	declare_queue "$queue"
 	add_guest "rmq-test-$queue" '' '.*' '.*'
 	AMQP_URL=$guest_url run -77 worker -q "$queue" --attempts 2 --until-empty true
-	[[ $output == "$refused: "*"access to queue '$queue.dead'"*"run worker --setup with the same options; $other" ]]
+	[[ $output == "$refused: "*"access to queue '$queue.dead'"*"to write to amq.default, "*"run worker --setup with the same options; $other" ]]
 	permit "rmq-test-$queue" "^$queue" "^$queue" "^$queue"
 	AMQP_URL=$guest_url run -77 worker -q "$queue" --attempts 2 --until-empty true
 	[ "$output" = "$refused: this user may not publish their copies (grant the write permission on amq.default; $other" ]
@@ -127,7 +127,7 @@ teardown() {
 	run worker -u "$guest_url" "${options[@]}" -W 60 false
 	! can_delay || [ "$status" = 67 ]
 	[[ $status == 77 || ($status == 67 && $output == *'requeuing the job and stopping') ]]
-	[[ $output == *"$refused: "*"(let a user who may declare queues run worker --setup with the same options; --dead-letter=broker needs no other queue)"* ]]
+	[[ $output == *"$refused: "*"let a user who may declare queues run worker --setup with the same options; --dead-letter=broker needs no other queue)"* ]]
 	await_depth 10 1 "$queue"
 	spawn w worker -u "$guest_url" "${options[@]}" --keep-trying false
 	await_log "^$refused: .*; still trying$" w.err
