@@ -119,6 +119,13 @@ setup() {
 	{ seq 0 99; seq 0 100; } | cmp - recv.out
 }
 
+@test "a peek shows such copies in a quorum queue once" {
+	declare_queue "$q.quorum" '{"x-queue-type": "quorum"}'
+	receive -q "$q" --offset first -c 5 -J | send -J -q "$q.quorum"
+	run -0 receive -q "$q.quorum" --peek --delivery-limit 20
+	[ "$output" = "$(seq 0 4)" ]
+}
+
 @test "such copies in several queues are taken when they are printed, and not by a look" {
 	declare_queue "$q.a"
 	declare_queue "$q.b"
