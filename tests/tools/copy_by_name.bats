@@ -190,11 +190,11 @@ warns_of_loss() { # REASON
 	move -e amq.direct -r "$q.next" "$q"
 	send -J -e amq.direct -r "$q.next" -f backup
 	new_exchange='s/"exchange":""/"exchange":"amq.direct"/' new_key="s/\"routing_key\":\"$q/&.next/"
-	sed "$new_exchange; $new_key" backup | send -J
-	sed "$new_key" backup | send -J
+	sed "$new_exchange; $new_key" backup | send -J --replay
+	sed "$new_key" backup | send -J --replay
 	sed "$new_key" backup | send -J -e amq.direct
 	for _ in {1..10}; do has_route "$q.next" "$q.next"; done
-	run -67 send -J < <(sed "$new_exchange" backup)
+	run -67 send -J --replay < <(sed "$new_exchange" backup)
 	[[ $(depth "$q") = 0 && $(depth "$q.next") = 0 ]]
 }
 

@@ -110,7 +110,7 @@ teardown() {
 	declare_queue "$queue"
 	add_guest "rmq-test-$queue" '' '.*' '.*'
 	AMQP_URL=$guest_url run -77 worker -q "$queue" --attempts 2 --until-empty true
-	[[ $output == "$refused: "*"access to queue '$queue.dead'"*"to write to amq.default, "*"run worker --setup with the same options; $other" ]]
+	[[ $output == "$refused: "*"access to queue '$queue.dead'"*"(allow this user to write to amq.default, and let a user who may declare queues run worker --setup with the same options; $other" ]]
 	permit "rmq-test-$queue" "^$queue" "^$queue" "^$queue"
 	AMQP_URL=$guest_url run -77 worker -q "$queue" --attempts 2 --until-empty true
 	[ "$output" = "$refused: this user may not publish their copies (grant the write permission on amq.default; $other" ]

@@ -83,8 +83,8 @@ retry_returns() {
 	for name in "$queue"$'\r' "${queue/_/_$'\n'}"; do
 		run -64 worker --setup "${options[@]:2}" -q "$name"
 		[[ $output == *'--queue: the name has a carriage return or newline, so retries could not return to it'* ]]
-		run -67 worker "${options[@]:2}" -q "$name" true
-		[[ $output == *"(remove the carriage return or newline from the queue's name)"* ]]
+		run -64 worker "${options[@]:2}" -q "$name" true
+		[[ $output == *"(remove the carriage return or newline from the queue's name; "* ]]
 	done
 	for suffix in dead retry.100ms delay.100ms; do
 		run ! depth "$queue.$suffix"

@@ -112,7 +112,7 @@ bad_values_are_refused(void **state)
 		enum rmq_type	 type;
 		const char	*text;
 	} bad[] = {
-		{ RMQ_BOOL, "" }, { RMQ_BOOL, "yes" }, { RMQ_BOOL, "True" },
+		{ RMQ_BOOL, "" }, { RMQ_BOOL, "y" }, { RMQ_BOOL, "2" },
 		{ RMQ_INT8, "128" }, { RMQ_INT8, "-129" }, { RMQ_UINT8, "-1" }, { RMQ_UINT8, "256" },
 		{ RMQ_INT16, "32768" }, { RMQ_UINT16, "65536" }, { RMQ_INT32, "2147483648" }, { RMQ_UINT32, "4294967296" },
 		{ RMQ_INT64, "9223372036854775808" }, { RMQ_INT64, "" }, { RMQ_INT64, "-" }, { RMQ_INT64, "+1" },
