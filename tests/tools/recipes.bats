@@ -167,7 +167,7 @@ script() { printf '#!/bin/sh\n%s\n' "$2" | install /dev/stdin "$1"; } # FILE COD
 	fails_with rmq queue
 }
 
-@test "a batch fails if its files cannot be listed or a job fails, and a second run has its own verdict" {
+@test "a batch fails if its files cannot be listed or a job fails, and passes once that job is repaired and retried" {
 	drop thumbs thumbs.dead
 	take 'find photos'
 	script thumbnail 'test -s "$1"'
@@ -176,6 +176,8 @@ script() { printf '#!/bin/sh\n%s\n' "$2" | install /dev/stdin "$1"; } # FILE COD
 	touch photos/1.jpg
 	run -1 sh recipe
 	echo pixels >photos/1.jpg
+	run -1 sh recipe
+	move --to-origin thumbs.dead
 	sh recipe
 }
 
@@ -341,6 +343,8 @@ send_records() { # RECORD...
 	script curl 'printf 400'
 	PATH=$PWD:$PATH run -1 sh recipe
 	script curl 'printf 204'
+	PATH=$PWD:$PATH run -1 sh recipe
+	move --to-origin hooks.dead
 	PATH=$PWD:$PATH run -0 sh recipe
 }
 
