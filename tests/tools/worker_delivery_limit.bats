@@ -201,11 +201,11 @@ dead-letter or drop it" ]]
 	warned_past_limit ''
 }
 
-@test "reject-requeue past the limit names the missing retry queues, if --attempts could not declare them" {
+@test "reject-requeue with --attempts is refused if it may not declare the missing retry queues" {
 	declare_plain
-	succeeds_at 30 --exit-map strict --exit-map 1=reject-requeue --attempts 2 --declare=passive
-	[ "$(grep -c "${unlimited:?}" w.err)" = 1 ]
-	run -1 grep 'give --attempts' w.err
+	run -67 worker -q "$queue" --exit-map 1=reject-requeue --attempts 2 --declare=passive -W 60 false
+	[[ $output == *"cannot limit the attempts of jobs: cannot find queue '$queue.dead'"* ]]
+	await_depth 30 1 "$queue"
 }
 
 @test "no warning past the limit for nack-requeue, or for reject-requeue on a classic queue" {
