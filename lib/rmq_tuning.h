@@ -24,6 +24,7 @@ struct rmq_window {
 	size_t		 unsettled;
 	size_t		 owed;	/* deliveries that were unacknowledged on a lost connection, and have not come again */
 	bool		 may_owe;		/* the broker may not have noticed the lost connection yet */
+	bool		 lost_by_get;		/* that connection read with basic.get, so it counts as no consumer */
 	bool		 owes_long;		/* a message that took too long to arrive is among those owed */
 	int64_t		 lags_since;		/* since when assigned messages are known to be late, or 0 */
 };

@@ -50,7 +50,7 @@ empty_gave_back(struct empty *e)
 static bool
 is_shared(uint32_t before, uint32_t others, struct rmq_window window)
 {
-	return (before > 0 || others > 0) && (window.uses_get || others != before + 1);
+	return (before > 0 || others > 0) && (window.lost_by_get || others != before + 1);
 }
 
 static void
