@@ -108,7 +108,7 @@ SCENES = [
     Scene("unconfirmed copies, expect", ["expect", "-q", "q", "--none", "-W", "3"], worn_quorum_queue, 75,
           "queue 'q' may have dropped a message that expect requeued", secs=LONG, lines=6),
     Scene("unconfirmed copies, expect, SIGTERM twice", ["expect", "-q", "q", "-W", "40"], worn_quorum_queue, 75,
-          "the run ended before the broker confirmed the copy; requeuing it", secs=LONG, lines=6, end_after=(5, 7)),
+          "interrupted again; requeuing it", secs=LONG, lines=6, end_after=(5, 7)),
     Scene("a queue that has messages and sends none, move", ["move", "a", "k"], keeps_all, 1,
           "queue 'a' still has 5 messages, but delivers none", secs=LONG, lines=2),
     Scene("128 MiB announced, one byte comes", RECEIVE_2,
