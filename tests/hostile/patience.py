@@ -67,7 +67,7 @@ def keeps_all(liar):
     liar.serve(instead={wire.DECLARE: lambda _: liar.say(wire.declare_ok("a", 5))})
 
 
-def worn_quorum_queue(liar):
+def worn_quorum_queue(liar, instead=None):
     """Has one message near its delivery limit, and confirms no copy."""
     def subscribe(arguments):
         if b"x-stream-offset" in arguments:
@@ -79,7 +79,13 @@ def worn_quorum_queue(liar):
                 liar.say(wire.deliver(1, liar.tags[-1], redelivered=1), WORN_CONTENT)
     liar.shake_hands()
     liar.serve(confirm=False, instead={wire.CONSUME: subscribe,
-                                       wire.DECLARE: lambda _: liar.say(wire.declare_ok("q", 0, len(liar.tags[:1])))})
+                                       wire.DECLARE: lambda _: liar.say(wire.declare_ok("q", 0, len(liar.tags[:1]))),
+                                       **(instead or {})})
+
+
+def worn_and_never_cancelled(liar):
+    """Has such a message, and does not answer the cancel."""
+    worn_quorum_queue(liar, {wire.CANCEL: lambda _: None})
 
 
 SCENES = [
@@ -109,6 +115,8 @@ SCENES = [
           "queue 'q' may have dropped a message that expect requeued", secs=LONG, lines=6),
     Scene("unconfirmed copies, expect, SIGTERM twice", ["expect", "-q", "q", "-W", "40"], worn_quorum_queue, 75,
           "interrupted again; requeuing it", secs=LONG, lines=6, end_after=(5, 7)),
+    Scene("no cancel-ok before the copy, expect", ["expect", "-q", "q", "-W", "3"], worn_and_never_cancelled, 75,
+          "the run ended before the broker confirmed the copy; requeuing it", secs=LONG, lines=6),
     Scene("a queue that has messages and sends none, move", ["move", "a", "k"], keeps_all, 1,
           "queue 'a' still has 5 messages, but delivers none", secs=LONG, lines=2),
     Scene("128 MiB announced, one byte comes", RECEIVE_2,
